@@ -68,7 +68,7 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
   queue_changes_.AddTo(&table_);
   status_.AddTo(&table_);
   for (const auto add : {AddValueCommands, AddSharingCommands, AddUndeleteCommands, AddDeletedObjectCommands,
-                         AddQueueCommands, AddScrubCommands, AddTraceCommand})
+                         AddQueueCommands, AddArchiveReplacement, AddScrubCommands, AddTraceCommand})
     add(&parts_, &table_);
   AddScheduledCommands(&parts_, &table_);
   if (parts.signing_keys != nullptr) AddDkimCommands(&parts_, &table_);

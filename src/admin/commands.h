@@ -83,6 +83,7 @@ struct NodeParts {
 };
 
 // Each adds the handlers of the file of that name.
+void AddArchiveReplacement(const NodeParts* parts, CommandTable* table);
 void AddDeletedObjectCommands(const NodeParts* parts, CommandTable* table);
 void AddDkimCommands(const NodeParts* parts, CommandTable* table);
 void AddLearnCommands(const NodeParts* parts, CommandTable* table);

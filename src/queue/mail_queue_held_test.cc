@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "mail/header/verdict_fields.h"
 #include "queue/entry.h"
 #include "queue/mail_queue.h"
 #include "queue/queue_rig.h"
@@ -143,6 +144,114 @@ TEST(QueueEntries, OfHeldMailAreReadBackAndCutsFail) {
   for (std::size_t size = 0; size < digest.Encode().size(); ++size) {
     EXPECT_FALSE(DigestEntry::Decode(digest.Encode().substr(0, size)).has_value()) << size;
   }
+}
+
+TEST_F(HeldMailQueue, CountsEachReasonAndFindsItsOldestMailAfterACrashToo) {
+  const QueueId first = Hold({"a@x.test", "b@x.test"});
+  clock_.Advance(hours(1));
+  const QueueId second = Hold({"c@x.test"});
+  const QueueId stopped = *Run(EnqueueText(&queue(), EnvelopeTo({"d@x.test"}), "text"));
+  ASSERT_TRUE(Run(queue().Hold(stopped)));
+  Crash();
+  EXPECT_EQ(queue().CountHeld(Hold::kFilter), 3u);
+  EXPECT_EQ(queue().CountHeld(Hold::kAdministrator), 1u);
+  EXPECT_EQ(queue().OldestHeld(Hold::kFilter).value().id, first);
+  EXPECT_EQ(queue().OldestHeld(Hold::kAdministrator).value().id, stopped);
+  EXPECT_FALSE(queue().OldestHeld(Hold::kUnbounceable));
+
+  ASSERT_TRUE(Run(queue().Release(first)));
+  EXPECT_EQ(queue().OldestHeld(Hold::kFilter).value().id, second);
+  ASSERT_TRUE(Run(queue().Reclass(first, mail::Class::kHeld)));
+  EXPECT_EQ(queue().OldestHeld(Hold::kFilter).value().id, first);
+  ASSERT_TRUE(Run(queue().Remove(first)));
+  EXPECT_EQ(queue().CountHeld(Hold::kFilter), 1u);
+}
+
+// Each mail is for a@x.test, b@x.test and an archive, which is recipient 2.
+class ArchiveCopyInQueue : public HeldMailQueue {
+ protected:
+  using States = std::vector<RecipientState>;
+  using enum RecipientState;
+
+  QueueId Enqueue(mail::Class cls, std::string fields = {}) {
+    mail::Envelope envelope = EnvelopeTo({"a@x.test", "b@x.test", "vault@old.test"}, cls);
+    envelope.recipients[2].role = mail::Role::kArchive;
+    envelope.fields = std::move(fields);
+    return *Run(EnqueueText(&queue(), std::move(envelope), "text"));
+  }
+  // Returns a mail of which only the copy is left, and the claim of that.
+  Claim ClaimCopy() {
+    EXPECT_TRUE(Run(queue().Remove(Enqueue(mail::Class::kNormal))));
+    return Run(queue().NextClaim());
+  }
+  void End(const Claim& claim, Outcome outcome) {
+    std::vector<RecipientOutcome> outcomes{{.recipient = 2, .outcome = outcome, .hold = Hold::kFailedArchiveCopy}};
+    ASSERT_TRUE(Run(queue().Record(claim, std::move(outcomes))));
+  }
+};
+
+TEST_F(ArchiveCopyInQueue, StaysWhenItsMailIsRemovedUnlessThatIsRemovedWhole) {
+  const QueueId id = Enqueue(mail::Class::kNormal);
+  ASSERT_TRUE(Run(queue().Remove(id)));
+  EXPECT_EQ(StatesOf(id), (States{kBounced, kBounced, kWaiting}));
+  EXPECT_EQ(Run(queue().Remove(id)).error().code(), base::Errc::kDenied);
+  ASSERT_TRUE(Run(queue().Hold(id)));
+  ASSERT_TRUE(Run(queue().Drop(id, {2})));
+  EXPECT_EQ(StatesOf(id), (States{kBounced, kBounced, kHeld}));
+  ASSERT_TRUE(Run(queue().RemoveWhole(id)));
+  EXPECT_FALSE(queue().Contains(id));
+}
+
+TEST_F(ArchiveCopyInQueue, LeavesTheQuarantineWithTheFirstWhoIsReleasedOrAsSpamAfterTheLastWhoIsDropped) {
+  const QueueId released = Enqueue(mail::Class::kHeld);
+  ASSERT_TRUE(Run(queue().Release(released, {1}, mail::Class::kHeld)));
+  EXPECT_EQ(StatesOf(released), (States{kHeld, kWaiting, kWaiting}));
+
+  const QueueId dropped = Enqueue(mail::Class::kHeld);
+  ASSERT_TRUE(Run(queue().Drop(dropped, {0, 2})));
+  EXPECT_EQ(StatesOf(dropped), (States{kBounced, kHeld, kHeld}));
+  ASSERT_TRUE(Run(queue().Drop(dropped, {1})));
+  EXPECT_EQ(StatesOf(dropped), (States{kBounced, kBounced, kWaiting}));
+  EXPECT_EQ(queue().Show(dropped).value().cls, mail::Class::kSuspect);
+}
+
+TEST_F(ArchiveCopyInQueue, StaysInQuarantineWithAVirus) {
+  const QueueId id = Enqueue(
+      mail::Class::kHeld,
+      mail::MakeVerdictFields({.score = 25, .cls = mail::Class::kHeld, .reasons = {{"virus_found", 25, "Eicar"}}}, 6));
+  ASSERT_TRUE(Run(queue().Remove(id)));
+  EXPECT_EQ(StatesOf(id), (States{kBounced, kBounced, kHeld}));
+}
+
+TEST_F(ArchiveCopyInQueue, GoesToTheReplacementAtOnceWhetherItWaitsOrHasFailedAndAfterACrashToo) {
+  for (const Outcome outcome : {Outcome::kRetryLater, Outcome::kRejected}) {
+    const Claim failed = ClaimCopy();
+    End(failed, outcome);
+    ASSERT_TRUE(Run(queue().ReplaceArchive(failed.id, {2}, "vault@new.test")));
+    EXPECT_EQ(queue().Show(failed.id).value().recipients[2].destination, "new.test");
+    Crash();
+    ASSERT_EQ(StatesOf(failed.id), (States{kBounced, kBounced, kWaiting}));
+    ASSERT_LE(queue().Show(failed.id).value().recipients[2].next_attempt, clock_.WallNow());
+    const Claim again = Run(queue().NextClaim());
+    EXPECT_EQ(again.envelope.recipients[2].address, "vault@new.test");
+    EXPECT_EQ(again.envelope.recipients[2].role, mail::Role::kArchive);
+    End(again, Outcome::kDelivered);
+    EXPECT_FALSE(queue().Contains(failed.id));
+  }
+}
+
+TEST_F(ArchiveCopyInQueue, IsRoutedToTheReplacementWhenTheAttemptThatWasUnderWayEnds) {
+  const Claim claim = ClaimCopy();
+  ASSERT_TRUE(Run(queue().ReplaceArchive(claim.id, {2}, "vault@new.test")));
+  End(claim, Outcome::kRetryLater);
+  EXPECT_EQ(queue().Show(claim.id).value().recipients[2].destination, "new.test");
+}
+
+TEST_F(ArchiveCopyInQueue, StaysInQuarantineWhenItsArchiveIsReplaced) {
+  const QueueId id = Enqueue(mail::Class::kHeld);
+  ASSERT_TRUE(Run(queue().ReplaceArchive(id, {2}, "vault@new.test")));
+  EXPECT_EQ(StatesOf(id), (States{kHeld, kHeld, kHeld}));
+  EXPECT_EQ(queue().Show(id).value().recipients[2].address, "vault@new.test");
 }
 
 }  // namespace

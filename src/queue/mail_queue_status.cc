@@ -31,7 +31,7 @@ mail::Envelope MailQueue::EnvelopeOf(replog::PartitionId partition, const MailSt
   mail::Envelope envelope = mail.Envelope(state_->strings);
   if (envelope.form == Form::kTyped || !state_->archive_finder) return envelope;
   state_->archive_finder(&envelope);
-  for (std::size_t i = 0; envelope.form != mail::Form::kTyped && i < envelope.recipients.size(); ++i) {
+  for (std::size_t i = 0; i < envelope.recipients.size(); ++i) {
     // Only a failed attempt tells the copy of an archive that is no longer set.
     const bool is_copy =
         envelope.recipients[i].role == mail::Role::kAddressee && envelope.recipients[i].notify == mail::kNotifyNever &&

@@ -14,8 +14,7 @@
 #include "admin/queue/queue_json.h"
 #include "admin/queue/queue_walk.h"
 #include "async/notifier.h"
-#include "deliver/quarantine/quarantine.h"
-#include "lists/moderation.h"
+#include "queue/held_mail.h"
 
 namespace admin {
 
@@ -33,45 +32,32 @@ namespace {
 
 constexpr std::size_t kChangedMax = 500;  // By one request: they wait for the disk together.
 
+bool IsRemoval(gateway::QueueChange verb) {
+  return verb == gateway::QueueChange::kRemove || verb == gateway::QueueChange::kRemoveWhole;
+}
+
+bool IsWaitingPost(const RecipientStatus& recipient) {
+  return recipient.last.hold == queue::Hold::kModerator;
+}
+
+// Whether the change would reach recipients that the criteria do not select.
+bool HasOthers(gateway::QueueChange verb, const QueueSelection& selection, const QueuedMail& mail) {
+  if (verb != gateway::QueueChange::kRemove) return !selection.MatchesAllRecipients(mail);
+  return !std::ranges::all_of(queue::OthersLeft(mail),
+                              [&](std::uint32_t i) { return selection.MatchesRecipient(mail, mail.recipients[i]); });
+}
+
+}  // namespace
+
 // What a step finds to do.
-struct Found {
+struct QueueChanges::Found {
   std::vector<QueueId> ids;
   std::uint64_t left = 0;         // Mails that match, but have other recipients too.
   std::uint64_t with_others = 0;  // Of `ids`.
   std::uint64_t waiting_posts = 0;
   std::uint64_t quarantined = 0;
+  std::uint64_t kept_for_archive = 0;
 };
-
-// Returns the held recipients that a release takes. It never takes the lists at which the mail waits, because that
-// would approve the post.
-std::vector<std::uint32_t> ReleasableRecipients(const QueuedMail& mail, bool takes_quarantine) {
-  std::vector<std::uint32_t> held;
-  for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
-    const RecipientStatus& recipient = mail.recipients[i];
-    if (recipient.state == RecipientState::kHeld && (takes_quarantine || !deliver::held::AwaitsReview(mail, recipient)))
-      held.push_back(i);
-  }
-  for (const lists::WaitingPost& post : lists::WaitingPostsIn(mail)) std::erase(held, post.recipient);
-  return held;
-}
-
-// Counts what the change must leave of this mail, and returns whether that is all of it.
-bool IsSpared(gateway::QueueChange verb, const QueueSelection& selection, const QueuedMail& mail, Found* found) {
-  const bool has_posts = !lists::WaitingPostsIn(mail).empty();
-  if (verb == gateway::QueueChange::kRelease) {
-    const std::size_t taken = ReleasableRecipients(mail, selection.NamesQuarantine()).size();
-    found->waiting_posts += has_posts ? 1 : 0;
-    found->quarantined += taken < ReleasableRecipients(mail, true).size() ? 1 : 0;
-    return taken == 0;
-  }
-  // Whoever empties the quarantine does not mean the posts of lists, but whoever names a spammer does.
-  const bool is_spared =
-      verb == gateway::QueueChange::kRemove && has_posts && selection.sender.empty() && selection.account.empty();
-  found->waiting_posts += is_spared ? 1 : 0;
-  return is_spared;
-}
-
-}  // namespace
 
 // What has become of the changes of a request. Owned together by the request and by the tasks that make them: a request
 // that the node's stop cuts short leaves them to end what they have proposed.
@@ -84,9 +70,11 @@ struct QueueChanges::Batch {
 };
 
 std::string op::AuditTextOfQueueChange(const Arguments& given) {
-  if (const auto id = QueueId::Parse(StringIn(given.members(), "id"))) return id->ToString();
+  const json::value* const copies = given.members().if_contains("archive_copies");
+  const std::string more = copies != nullptr && *copies == json::value(true) ? " archive_copies" : "";
+  if (const auto id = QueueId::Parse(StringIn(given.members(), "id"))) return id->ToString() + more;
   const auto selection = QueueSelection::Parse(given);
-  return selection.has_value() ? selection->ToText() : "";
+  return selection.has_value() ? selection->ToText() + more : "";
 }
 
 void QueueChanges::AddTo(CommandTable* table) {
@@ -97,7 +85,7 @@ void QueueChanges::AddTo(CommandTable* table) {
 }
 
 Answer QueueChanges::Remove(const op::QueueRemove& request) {
-  return Change(Verb::kRemove, request.whole_mail, request);
+  return Change(request.archive_copies ? Verb::kRemoveWhole : Verb::kRemove, request.whole_mail, request);
 }
 
 Answer QueueChanges::Change(Verb verb, bool whole_mail, const op::QueueTargets& request) {
@@ -105,22 +93,24 @@ Answer QueueChanges::Change(Verb verb, bool whole_mail, const op::QueueTargets& 
 }
 
 Answer QueueChanges::ChangeOne(Verb verb, op::QueueTargets request) {
-  if (request.given().members().size() > 1) {
+  if (request.given().members().size() > 1 + request.given().members().count("archive_copies")) {
     co_return Error(Errc::kInvalid, "give either a queue id or criteria, not both");
   }
   ASSIGN_OR_CO_RETURN(const QueueId id, ParseQueueId(*request.id));
+  ASSIGN_OR_CO_RETURN(const std::optional<QueuedMail> mail, co_await queues_.Show(id));
+  if (!mail) co_return NoSuchQueuedMail(id);
   if (verb == Verb::kRequeue) {
-    ASSIGN_OR_CO_RETURN(const std::optional<QueuedMail> mail, co_await queues_.Show(id));
     Pauses pauses;
-    if (mail) AddPauses(*mail, {}, clock_->WallNow(), &pauses);
+    AddPauses(*mail, {}, clock_->WallNow(), &pauses);
     co_await EndPauses(std::move(pauses), false);
   }
-  if (verb == Verb::kRemove) CO_RETURN_IF_ERROR(co_await CheckRemovalOf(id));
-  const auto changed = co_await Apply({.verb = verb, .by = NameOf(request.caller()), .takes_quarantine = true}, id);
+  if (IsRemoval(verb)) CO_RETURN_IF_ERROR(co_await CheckRemovalOf(id));
+  const auto changed = co_await Apply({.verb = verb, .by = NameOf(request.caller()), .takes_reviewed = true}, id);
   if (!changed && changed.error().code() == Errc::kNotFound) co_return NoSuchQueuedMail(id);
   CO_RETURN_IF_ERROR(changed);
   json::object answer;
   answer["id"] = JsonText(id.ToString());
+  if (verb == Verb::kRemove && !queue::ArchiveCopiesLeft(*mail).empty()) answer["kept_for_archive"] = 1;
   co_return answer;
 }
 
@@ -132,6 +122,10 @@ Answer QueueChanges::ChangeMany(Verb verb, bool whole_mail, op::QueueTargets req
                                                 : "select mail by an id, by criteria, or with \"all\"");
   }
   const base::WallTime now = clock_->WallNow();
+  const Order order{.verb = verb,
+                    .by = NameOf(request.caller()),
+                    .takes_reviewed = selection.hold.has_value() || selection.cls == mail::Class::kHeld,
+                    .selection = selection};
   QueueWalk walk(queues_, after);
   Pauses pauses;
   Found found;
@@ -142,9 +136,9 @@ Answer QueueChanges::ChangeMany(Verb verb, bool whole_mail, op::QueueTargets req
     for (const QueuedMail& mail : mails) {
       if (!selection.Matches(mail, now)) continue;
       if (verb == Verb::kRequeue) AddPauses(mail, selection, now, &pauses);
-      if (!Changes(verb, mail, now) || IsSpared(verb, selection, mail, &found)) continue;
-      const bool has_others = !selection.MatchesAllRecipients(mail);
-      if (has_others && verb == Verb::kRemove && !whole_mail) {
+      if (!Changes(verb, mail, now) || IsSpared(order, mail, &found)) continue;
+      const bool has_others = HasOthers(verb, selection, mail);
+      if (has_others && IsRemoval(verb) && !whole_mail) {
         found.left += 1;
         continue;
       }
@@ -154,13 +148,12 @@ Answer QueueChanges::ChangeMany(Verb verb, bool whole_mail, op::QueueTargets req
   }
   const std::uint64_t pauses_ended = co_await EndPauses(std::move(pauses), request.dry_run);
   json::object answer;
-  if (verb == Verb::kRemove) {
+  if (IsRemoval(verb)) {
     ASSIGN_OR_CO_RETURN(const std::uint64_t spared, co_await SpareHeld(&found.ids));
     if (spared > 0) answer["under_hold"] = spared;
   }
   std::uint64_t changed = found.ids.size();
   if (!request.dry_run) {
-    const Order order{.verb = verb, .by = NameOf(request.caller()), .takes_quarantine = selection.NamesQuarantine()};
     ASSIGN_OR_CO_RETURN(changed, co_await ApplyToAll(order, std::move(found.ids)));
   }
   answer["examined"] = walk.examined();
@@ -170,9 +163,43 @@ Answer QueueChanges::ChangeMany(Verb verb, bool whole_mail, op::QueueTargets req
   answer["pauses_ended"] = pauses_ended;
   if (found.waiting_posts > 0) answer["waiting_posts"] = found.waiting_posts;
   if (found.quarantined > 0) answer["quarantined"] = found.quarantined;
+  if (found.kept_for_archive > 0) answer["kept_for_archive"] = found.kept_for_archive;
   AddMissing(walk.missing(), &answer);
   if (!is_end) answer["next"] = JsonText(walk.reached().ToString());
   co_return answer;
+}
+
+// A release never takes the lists at which the mail waits, because that would approve the post.
+std::vector<std::uint32_t> QueueChanges::ReleasableRecipients(const Order& order, const QueuedMail& mail) {
+  std::vector<std::uint32_t> held;
+  for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
+    const RecipientStatus& recipient = mail.recipients[i];
+    if (!recipient.last.hold || IsWaitingPost(recipient) || !order.selection.MatchesHold(mail, recipient)) continue;
+    if (order.takes_reviewed || !queue::AwaitsReview(*recipient.last.hold)) held.push_back(i);
+  }
+  return held;
+}
+
+bool QueueChanges::IsSpared(const Order& order, const QueuedMail& mail, Found* found) {
+  const QueueSelection& selection = order.selection;
+  const bool has_posts = std::ranges::any_of(mail.recipients, IsWaitingPost);
+  if (order.verb == Verb::kRelease) {
+    const auto awaits_review = [](const RecipientStatus& one) {
+      return one.last.hold && queue::AwaitsReview(*one.last.hold);
+    };
+    found->waiting_posts += has_posts ? 1 : 0;
+    found->quarantined += !order.takes_reviewed && std::ranges::any_of(mail.recipients, awaits_review) ? 1 : 0;
+    return ReleasableRecipients(order, mail).empty();
+  }
+  if (!IsRemoval(order.verb)) return false;
+  // Whoever empties the quarantine does not mean the posts of lists, but whoever names a spammer or their hold does.
+  if (has_posts && selection.sender.empty() && selection.account.empty() && selection.hold != queue::Hold::kModerator) {
+    found->waiting_posts += 1;
+    return true;
+  }
+  if (order.verb == Verb::kRemoveWhole || queue::ArchiveCopiesLeft(mail).empty()) return false;
+  found->kept_for_archive += 1;
+  return queue::OthersLeft(mail).empty();
 }
 
 Task<Result<std::uint64_t>> QueueChanges::SpareHeld(std::vector<QueueId>* ids) {
@@ -197,7 +224,7 @@ Task<Result<>> QueueChanges::CheckRemovalOf(QueueId id) {
 void QueueChanges::AddPauses(const QueuedMail& mail, const QueueSelection& selection, base::WallTime now,
                              Pauses* pauses) {
   for (const RecipientStatus& recipient : mail.recipients) {
-    if (selection.MatchesRecipient(recipient) && IsPaused(recipient.pause, now)) {
+    if (selection.MatchesRecipient(mail, recipient) && IsPaused(recipient.pause, now)) {
       pauses->emplace(recipient.destination, mail.id.partition);
     }
   }
@@ -242,16 +269,18 @@ Task<Result<>> QueueChanges::Apply(Order order, QueueId id) {
   if (order.verb != Verb::kRelease) co_return co_await queues_.Change(id, order.verb, std::move(order.by));
   ASSIGN_OR_CO_RETURN(const std::optional<QueuedMail> mail, co_await queues_.Show(id));
   if (!mail) co_return NoSuchQueuedMail(id);
-  std::vector<std::uint32_t> taken = ReleasableRecipients(*mail, order.takes_quarantine);
+  std::vector<std::uint32_t> taken = ReleasableRecipients(order, *mail);
   const bool takes_all =
       std::ssize(taken) == std::ranges::count(mail->recipients, RecipientState::kHeld, &RecipientStatus::state);
   if (!takes_all && taken.empty()) {
     // The filter may have quarantined it since a release by criteria has chosen it.
-    if (!order.takes_quarantine) co_return NoSuchQueuedMail(id);
+    if (!order.takes_reviewed || !order.selection.IsEverything()) co_return NoSuchQueuedMail(id);
     co_return Error(Errc::kInvalid, "this mail waits for a list's moderator; use `posthorn list approve`");
   }
-  // The end of a hold says nothing about the mail or its sender.
-  if (before_release_ && order.takes_quarantine) co_await before_release_(id);
+  // The end of another hold says nothing about the mail or its sender.
+  const auto leaves_filter = [&mail](std::uint32_t i) { return queue::IsHeldByFilter(mail->recipients[i]); };
+  const bool is_vouched_for = std::ranges::any_of(taken, leaves_filter);
+  if (before_release_ && is_vouched_for) co_await before_release_(id);
   if (!takes_all) co_return co_await queues_.Release(id, std::move(taken), mail->cls);
   co_return co_await queues_.Change(id, order.verb, std::move(order.by));
 }
@@ -267,6 +296,7 @@ bool QueueChanges::Changes(Verb verb, const QueuedMail& mail, base::WallTime now
       case Verb::kRequeue:
         return state == RecipientState::kWaiting && recipient.next_attempt > now;
       case Verb::kRemove:
+      case Verb::kRemoveWhole:
         return true;
     }
     return false;

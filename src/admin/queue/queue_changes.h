@@ -21,8 +21,8 @@ namespace admin {
 //
 // Hold, release and requeue change whole mails: all that have a recipient in the selection. Remove takes only mails all
 // of whose remaining recipients are in it, unless it is told otherwise: what others wait for is not thrown away by the
-// way. Requeue also ends the pauses of the destinations that are selected. A release takes quarantined mail only by
-// its id, or if the criteria name the quarantine.
+// way. It keeps the archives' copies in the same manner. Requeue also ends the pauses of the destinations that are
+// selected. A release takes what awaits a review only by its id, or if the criteria name its hold or the class held.
 //
 // Thread: the node's shard. The changes of a step wait for the disk together. Await Stop() before destruction, and
 // before the log stops.
@@ -53,10 +53,15 @@ class QueueChanges {
   struct Order {
     Verb verb;
     std::string by;
-    bool takes_quarantine;  // A release takes quarantined mail too.
+    bool takes_reviewed;         // A release also takes the recipients that await a review.
+    QueueSelection selection{};  // A release takes only the holds that it matches.
   };
 
   Answer Remove(const op::QueueRemove& request);
+  static std::vector<std::uint32_t> ReleasableRecipients(const Order& order, const queue::QueuedMail& mail);
+  struct Found;
+  // Counts what the change must leave of this mail, and returns whether that is all of it.
+  static bool IsSpared(const Order& order, const queue::QueuedMail& mail, Found* found);
   // Takes those out of `ids` that must not be removed, and returns how many they were.
   async::Task<base::Result<std::uint64_t>> SpareHeld(std::vector<queue::QueueId>* ids);
   async::Task<base::Result<>> CheckRemovalOf(queue::QueueId id);

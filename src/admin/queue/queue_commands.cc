@@ -77,7 +77,7 @@ Answer ListQueue(const NodeParts* parts, op::QueueList request) {
 Answer TallyQueue(const NodeParts* parts, op::QueueTally request) {
   ASSIGN_OR_CO_RETURN(const QueueSelection selection, QueueSelection::Of(request));
   const std::optional<TallyBy> by = request.by.empty() ? TallyBy::kDestination : ParseTallyBy(request.by);
-  if (!by) co_return Error(Errc::kInvalid, "the queue is counted by destination, sender or class");
+  if (!by) co_return Error(Errc::kInvalid, "the queue is counted by destination, sender, class or hold");
   QueueTally tally(*by, parts->clock->WallNow());
   QueueWalk walk(parts->mail->queues(), {});
   for (;;) {

@@ -29,6 +29,16 @@ std::int64_t CountOf(const QueuedMail& mail, RecipientState state) {
   return std::ranges::count(mail.recipients, state, &RecipientStatus::state);
 }
 
+json::array HoldsOf(const QueuedMail& mail) {
+  json::array names;
+  for (const RecipientStatus& recipient : mail.recipients) {
+    if (!recipient.last.hold) continue;
+    const json::value name(ToString(*recipient.last.hold));
+    if (std::ranges::count(names, name) == 0) names.push_back(name);
+  }
+  return names;
+}
+
 // The recipient whose turn is next; none when all are held, delivered or with a courier.
 const RecipientStatus* NextDue(const QueuedMail& mail) {
   const RecipientStatus* next = nullptr;
@@ -44,6 +54,7 @@ json::object ToJson(const RecipientStatus& recipient, base::WallTime now) {
   out["address"] = JsonText(recipient.address);
   out["destination"] = JsonText(recipient.destination);
   out["state"] = ToString(recipient.state);
+  if (recipient.last.hold) out["hold"] = ToString(*recipient.last.hold);
   out["attempts"] = recipient.attempts;
   if (recipient.state == RecipientState::kWaiting) {
     out["next_attempt"] = JsonTime(recipient.next_attempt);
@@ -105,6 +116,7 @@ json::object QueuedMailSummary(const QueuedMail& mail, const QueueSelection& sel
   out["sender"] = JsonText(mail.envelope.sender);
   out["recipients"] = mail.recipients.size();
   for (const auto& [state, name] : queue::kRecipientStates) out[name] = CountOf(mail, state);
+  out["holds"] = HoldsOf(mail);
   if (const RecipientStatus* const next = NextDue(mail)) {
     out["next_attempt"] = JsonTime(next->next_attempt);
     out["due_in_seconds"] = SecondsBetween(now, next->next_attempt);
@@ -112,7 +124,7 @@ json::object QueuedMailSummary(const QueuedMail& mail, const QueueSelection& sel
   json::array first;
   for (const RecipientStatus& recipient : mail.recipients) {
     if (first.size() == kFirstRecipients) break;
-    if (selection.MatchesRecipient(recipient)) first.push_back(ToJson(recipient, now));
+    if (selection.MatchesRecipient(mail, recipient)) first.push_back(ToJson(recipient, now));
   }
   out["first_recipients"] = std::move(first);
   const auto answered = std::ranges::find_if(

@@ -62,6 +62,9 @@ Result<QueueSelection> QueueSelection::Of(const op::Criteria& request) {
       return Error(Errc::kInvalid, fmt::format("a recipient's state is one of {}", fmt::join(StateNames(), ", ")));
     }
   }
+  selection.hold = queue::ParseHold(request.hold);
+  if (!request.hold.empty() && !selection.hold.has_value())
+    return Error(Errc::kInvalid, fmt::format("the reason of a hold is one of {}", fmt::join(queue::kHoldNames, ", ")));
   if (!request.cls.empty()) {
     selection.cls = mail::ParseClass(request.cls);
     if (!selection.cls.has_value()) {
@@ -75,28 +78,32 @@ Result<QueueSelection> QueueSelection::Of(const op::Criteria& request) {
 
 bool QueueSelection::IsEverything() const {
   return sender.empty() && account.empty() && recipient.empty() && destination.empty() && !state.has_value() &&
-         !cls.has_value() && !older_than.has_value() && !newer_than.has_value();
+         !hold.has_value() && !cls.has_value() && !older_than.has_value() && !newer_than.has_value();
 }
 
 bool QueueSelection::Matches(const QueuedMail& mail, base::WallTime now) const {
-  if (cls.has_value() && mail.cls != *cls) return false;
   if (older_than.has_value() && now - mail.queued_at <= *older_than) return false;
   if (newer_than.has_value() && now - mail.queued_at >= *newer_than) return false;
   if (!MatchesSender(sender, mail.envelope.sender)) return false;
   if (!account.empty() && !mail::EqualsIgnoreCase(account, mail.envelope.auth_account)) return false;
-  return std::ranges::any_of(mail.recipients, [this](const RecipientStatus& r) { return MatchesRecipient(r); });
+  return std::ranges::any_of(mail.recipients, [&](const RecipientStatus& r) { return MatchesRecipient(mail, r); });
 }
 
-bool QueueSelection::MatchesRecipient(const RecipientStatus& status) const {
-  if (IsOver(status.state)) return false;
+bool QueueSelection::MatchesRecipient(const QueuedMail& mail, const RecipientStatus& status) const {
+  if (IsOver(status.state) || !MatchesHold(mail, status)) return false;
   if (state.has_value() && status.state != *state) return false;
   if (!recipient.empty() && !MatchesPattern(recipient, status.address)) return false;
   return destination.empty() || MatchesDestination(destination, status);
 }
 
+bool QueueSelection::MatchesHold(const QueuedMail& mail, const RecipientStatus& status) const {
+  if (hold.has_value() && status.last.hold != hold) return false;
+  return !cls.has_value() || mail.cls == cls || (cls == mail::Class::kHeld && status.last.hold == queue::Hold::kFilter);
+}
+
 bool QueueSelection::MatchesAllRecipients(const QueuedMail& mail) const {
   return std::ranges::all_of(mail.recipients,
-                             [this](const RecipientStatus& r) { return IsOver(r.state) || MatchesRecipient(r); });
+                             [&](const RecipientStatus& r) { return IsOver(r.state) || MatchesRecipient(mail, r); });
 }
 
 std::string QueueSelection::ToText() const {
@@ -110,6 +117,7 @@ std::string QueueSelection::ToText() const {
   add("recipient", recipient);
   add("destination", destination);
   if (state.has_value()) add("state", ToString(*state));
+  if (hold.has_value()) add("hold", ToString(*hold));
   if (cls.has_value()) add("class", ToString(*cls));
   if (older_than.has_value()) add("older_than", fmt::format("{}s", older_than->count()));
   if (newer_than.has_value()) add("newer_than", fmt::format("{}s", newer_than->count()));

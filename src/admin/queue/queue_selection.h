@@ -18,7 +18,7 @@
 namespace admin {
 
 // A value. A mail matches when its own criteria hold (sender, account, class, age) and those of recipients (address,
-// destination, state) hold together for one at least of those that do not have it yet.
+// destination, state, hold) hold together for one at least of those that do not have it yet.
 //
 // Texts are compared without regard to the case of ASCII letters; '*' in one stands for any bytes. "@x.test" is every
 // address of that domain, "<>" the empty sender. Of a destination the kind may be left out: "x.test" is "mx:x.test"
@@ -29,7 +29,9 @@ struct QueueSelection {
   std::string recipient;
   std::string destination;
   std::optional<queue::RecipientState> state;
-  std::optional<mail::Class> cls;
+  std::optional<queue::Hold> hold;
+  std::optional<mail::Class>
+      cls;  // Class::kHeld also matches a recipient in quarantine, whatever the class of its mail.
   std::optional<std::chrono::seconds> older_than;
   std::optional<std::chrono::seconds> newer_than;
 
@@ -39,10 +41,11 @@ struct QueueSelection {
 
   // There is no criterion: everything matches.
   bool IsEverything() const;
-  bool NamesQuarantine() const { return cls == mail::Class::kHeld; }
   bool Matches(const queue::QueuedMail& mail, base::WallTime now) const;
   // The criteria of recipients; one for whom it is over (delivered, bounced) never matches.
-  bool MatchesRecipient(const queue::RecipientStatus& recipient) const;
+  bool MatchesRecipient(const queue::QueuedMail& mail, const queue::RecipientStatus& recipient) const;
+  // Only the criteria `hold` and `cls`.
+  bool MatchesHold(const queue::QueuedMail& mail, const queue::RecipientStatus& recipient) const;
   // No recipient that still waits for the mail is outside of the selection.
   bool MatchesAllRecipients(const queue::QueuedMail& mail) const;
   // For the log: "sender=@x.test older_than=3600s"; "all" when it is everything.

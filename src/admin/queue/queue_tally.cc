@@ -22,6 +22,8 @@ std::string_view KeyOf(TallyBy by, const QueuedMail& mail, const RecipientStatus
       return mail.envelope.sender;
     case TallyBy::kClass:
       return ToString(mail.cls);
+    case TallyBy::kHold:
+      return recipient.last.hold ? ToString(*recipient.last.hold) : ToString(recipient.state);
     case TallyBy::kDestination:
       break;
   }
@@ -38,12 +40,14 @@ std::string_view ToText(TallyBy by) {
       return "sender";
     case TallyBy::kClass:
       return "class";
+    case TallyBy::kHold:
+      return "hold";
   }
   return "unknown";
 }
 
 std::optional<TallyBy> ParseTallyBy(std::string_view text) {
-  for (const auto by : {TallyBy::kDestination, TallyBy::kSender, TallyBy::kClass}) {
+  for (const auto by : {TallyBy::kDestination, TallyBy::kSender, TallyBy::kClass, TallyBy::kHold}) {
     if (text == ToText(by)) return by;
   }
   return std::nullopt;
@@ -56,7 +60,7 @@ void QueueTally::Add(const QueuedMail& mail, const QueueSelection& selection) {
   if (!selection.Matches(mail, now_)) return;
   mail_number_ += 1;
   for (const RecipientStatus& recipient : mail.recipients) {
-    if (!selection.MatchesRecipient(recipient)) continue;
+    if (!selection.MatchesRecipient(mail, recipient)) continue;
     Count(mail, recipient, GroupOf(KeyOf(by_, mail, recipient)));
     Count(mail, recipient, &total_);
   }

@@ -1,4 +1,4 @@
-// QueueTally: why mail waits: the queue counted by destination, sender or class, and by age. Pure.
+// QueueTally: why mail waits: the queue counted by destination, sender, class or hold, and by age. Pure.
 #pragma once
 
 #include <array>
@@ -16,7 +16,7 @@
 
 namespace admin {
 
-enum class TallyBy : std::uint8_t { kDestination, kSender, kClass };
+enum class TallyBy : std::uint8_t { kDestination, kSender, kClass, kHold };
 std::string_view ToText(TallyBy by);
 std::optional<TallyBy> ParseTallyBy(std::string_view text);
 
@@ -29,7 +29,7 @@ inline constexpr std::size_t kAgeCount = kAgeEnds.size() + 1;
 inline constexpr std::array<std::string_view, kAgeCount> kAgeNames{"5m", "20m", "1h", "4h", "1d", "1d+"};
 
 struct TallyGroup {
-  std::string key;  // A destination, a sender ("" is the empty one) or a class.
+  std::string key;  // A destination, a sender ("" is the empty one), a class, or a hold or else a state.
   std::uint64_t mails = 0;
   std::uint64_t bytes = 0;    // Of the mails.
   std::uint64_t waiting = 0;  // Recipients.

@@ -6,7 +6,6 @@
 
 #include "accounts/legal_hold.h"
 #include "async/deadline.h"
-#include "deliver/quarantine/quarantine.h"
 
 namespace admin {
 namespace {
@@ -147,8 +146,7 @@ Task<Result<>> WithdrawnInQueue::Unblock() const {
   ASSIGN_OR_CO_RETURN(std::vector<Pending> all, co_await AwaitUnclaimed());
   for (Pending& pending : all) {
     std::erase_if(pending.recipients, [&pending](std::uint32_t i) {
-      const queue::RecipientStatus& recipient = pending.mail.recipients[i];
-      return recipient.state != RecipientState::kHeld || recipient.last.answer != deliver::held::kWithdrawnAnswer;
+      return pending.mail.recipients[i].last.hold != queue::Hold::kWithdrawn;
     });
     if (pending.recipients.empty()) continue;
     CO_RETURN_IF_ERROR(UnlessLeftQueue(

@@ -16,6 +16,7 @@
 #include "mail/header/envelope_fields.h"
 #include "mail/header/verdict_fields.h"
 #include "mail/text/text.h"
+#include "queue/held_mail.h"
 #include "queue/own_mail.h"
 
 namespace deliver::held {
@@ -90,7 +91,8 @@ async::Task<base::Result<bool>> Digests::Gather(base::WallTime due, queue::Queue
     if (mails.empty()) co_return true;
     *after = mails.back().id;
     for (const queue::QueuedMail& mail : mails) {
-      if (mail.cls == mail::Class::kHeld && mail.queued_at <= due) CO_RETURN_IF_ERROR(co_await Add(&mail, found));
+      if (mail.queued_at <= due && std::ranges::any_of(mail.recipients, IsInQuarantine) && IsForUsers(mail))
+        CO_RETURN_IF_ERROR(co_await Add(&mail, found));
     }
   }
   co_return false;
@@ -102,7 +104,6 @@ async::Task<base::Result<>> Digests::Add(const queue::QueuedMail* mail, Found* f
     found->size += 1;
     co_return base::Result<>();
   }
-  if (!IsForUsers(*mail)) co_return base::Result<>();
   for (const std::uint32_t i : QuarantinedRecipientsOf(*mail, world_.withdrawn)) {
     if (!MustBeNamed(mail->recipients[i])) continue;
     ASSIGN_OR_CO_RETURN(std::string account, co_await world_.owner_of(mail->recipients[i].address, mail->queued_at));
@@ -122,16 +123,21 @@ bool Digests::MustBeNamed(const queue::RecipientStatus& recipient) const {
   return !recipient.was_told || has_new_end;
 }
 
-// Only where nobody waits for the mail any more: its bytes are the same for all.
+// Only where nobody waits for the mail any more: its bytes are the same for all. The queue sends the archives' copies
+// on instead of dropping them.
 std::vector<std::uint32_t> Digests::ExpiredOf(const queue::QueuedMail& mail) const {
   if (rules_.keep.count() == 0 || base::AgeOf(*world_.clock, mail.queued_at) < rules_.keep) return {};
   std::vector<std::uint32_t> expired;
   for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
     const queue::RecipientStatus& recipient = mail.recipients[i];
     if (queue::IsOver(recipient.state)) continue;
+    if (queue::IsArchiveCopy(mail, i)) {
+      if (IsInQuarantine(recipient)) expired.push_back(i);
+      continue;
+    }
     // Of who was told, the queue keeps there what the digest said.
     const base::WallTime kept_until = recipient.next_attempt;
-    const bool is_over = IsHeldFor(mail, recipient) && recipient.was_told && kept_until != kNoEnd &&
+    const bool is_over = IsInQuarantine(recipient) && recipient.was_told && kept_until != kNoEnd &&
                          kept_until <= world_.clock->WallNow() &&
                          base::AgeOf(*world_.clock, kept_until - kNamedBefore) >= kNamedBefore;
     if (!is_over) return {};
@@ -160,7 +166,7 @@ async::Task<base::Result<>> Digests::Send(User user, std::span<const Place> plac
   std::vector<queue::NamedInDigest> named;
   for (const Place& place : places) {
     std::optional<queue::QueuedMail> mail = world_.queue->Show(place.mail);
-    if (!mail || !IsHeldFor(*mail, mail->recipients[place.recipients.front()])) continue;
+    if (!mail || !IsInQuarantine(mail->recipients[place.recipients.front()])) continue;
     const base::WallTime end =
         rules_.keep.count() == 0 ? kNoEnd : std::max(mail->queued_at + rules_.keep, now + kNamedBefore);
     auto item = co_await Describe(*std::move(mail), place.recipients.front(), user.second);

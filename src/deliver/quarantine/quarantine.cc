@@ -2,41 +2,31 @@
 
 #include <algorithm>
 #include <span>
-#include <string_view>
 #include <utility>
 
 #include "base/random.h"
-#include "mail/header/verdict_fields.h"
-#include "queue/ticket.h"
+#include "queue/held_mail.h"
 
 namespace deliver::held {
 namespace {
 
 constexpr const char* kName = "held/release-key";  // Of the site value.
 constexpr std::size_t kKeyBytes = 32;
-constexpr std::string_view kVirusReason = "virus_found";  // As in docs/reference/filter.md.
 
 }  // namespace
 
 bool IsForUsers(const queue::QueuedMail& mail) {
-  const auto verdict = mail::ReadVerdict(mail::FindVerdict(mail.envelope.fields));
-  return !verdict || std::ranges::find(verdict->reasons, kVirusReason, &mail::Reason::name) == verdict->reasons.end();
-}
-
-bool AwaitsReview(const queue::QueuedMail& mail, const queue::RecipientStatus& recipient) {
-  if (recipient.state != queue::RecipientState::kHeld) return false;
-  const std::string& answer = recipient.last.answer;
-  return (mail.cls == mail::Class::kHeld && !recipient.was_released) || answer.starts_with(kQuarantinedByScript) ||
-         answer == kWithdrawnAnswer || answer == queue::kNoTicket;
+  return !queue::HasVirus(mail);
 }
 
 std::vector<std::uint32_t> QuarantinedRecipientsOf(const queue::QueuedMail& mail,
                                                    const WithdrawnRecipients& withdrawn) {
+  if (std::ranges::none_of(mail.recipients, IsInQuarantine)) return {};
   const std::vector<std::uint32_t> hidden = withdrawn ? withdrawn(mail.envelope) : std::vector<std::uint32_t>();
-  std::vector<std::uint32_t> held;
-  for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
-    if (IsHeldFor(mail, mail.recipients[i]) && !std::ranges::binary_search(hidden, i)) held.push_back(i);
-  }
+  std::vector<std::uint32_t> held = queue::OthersLeft(mail);
+  std::erase_if(held, [&](std::uint32_t i) {
+    return !IsInQuarantine(mail.recipients[i]) || std::ranges::binary_search(hidden, i);
+  });
   return held;
 }
 

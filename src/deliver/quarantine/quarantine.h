@@ -17,12 +17,8 @@ namespace deliver::held {
 // The last answer of a post that waits at a list. It begins with these words, which are on disk.
 inline constexpr std::string_view kWaitingAnswer = "waits for a moderator: ";
 
-// The filter holds the mail for this recipient, and nobody has let it through. What failed for good, what an operator
-// has stopped, what waits at a list, and what one of our own accounts has sent, is held for other reasons.
-inline bool IsHeldFor(const queue::QueuedMail& mail, const queue::RecipientStatus& recipient) {
-  return mail.cls == mail::Class::kHeld && mail.envelope.auth_account.empty() &&
-         recipient.state == queue::RecipientState::kHeld && !recipient.was_released &&
-         !recipient.last.answer.starts_with(kWaitingAnswer);
+inline bool IsInQuarantine(const queue::RecipientStatus& recipient) {
+  return recipient.last.hold == queue::Hold::kFilter;
 }
 
 // Whether its recipients may decide what becomes of it. A mail with a virus only an operator lets through.
@@ -40,11 +36,8 @@ inline constexpr std::string_view kWithdrawnAnswer = "withdrawn by an administra
 // The last answer of a recipient for whom a site's Sieve script holds the mail begins with these words.
 inline constexpr std::string_view kQuarantinedByScript = "5.7.1 quarantined by a site script";
 
-// Whether the recipient is held because somebody must look at this very mail first: by the filter, a site script or a
-// withdrawal, or because it may have been sent already. Mail that an operator has stopped, or that has failed, is not.
-bool AwaitsReview(const queue::QueuedMail& mail, const queue::RecipientStatus& recipient);
-
-// The positions of those who may decide about it: IsHeldFor(), and not withdrawn.
+// Returns the positions of the recipients in quarantine who may decide about the mail. An archive may not, and neither
+// may those from whom it is withdrawn.
 std::vector<std::uint32_t> QuarantinedRecipientsOf(const queue::QueuedMail& mail, const WithdrawnRecipients& withdrawn);
 
 // The secret that proves release addresses. It lies in the volume, so that addresses outlive a restart and a backup.

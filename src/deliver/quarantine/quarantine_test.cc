@@ -17,7 +17,6 @@
 #include "mail/header/header.h"
 #include "mail/header/verdict_fields.h"
 #include "queue/testing.h"
-#include "queue/ticket.h"
 #include "store/testing.h"
 
 namespace deliver::held {
@@ -87,9 +86,11 @@ class HeldMailTest : public ::testing::Test {
     co_return;
   }
   void SetRules(DigestRules rules) { digests_->SetRules(rules_ = rules); }
-  queue::QueueId Hold(const std::vector<std::string_view>& recipients, std::string subject = "letter") {
+  queue::QueueId Hold(const std::vector<std::string_view>& recipients, std::string subject = "letter",
+                      mail::Role role_of_last = mail::Role::kAddressee) {
     mail::Envelope envelope{.id = "0123456789abcdef", .sender = "spammer@remote.test", .cls = mail::Class::kHeld};
     for (const std::string_view one : recipients) envelope.recipients.push_back({.address = std::string(one)});
+    envelope.recipients.back().role = role_of_last;
     envelope.fields = mail::MakeVerdictFields(
         {.score = 25, .cls = mail::Class::kHeld, .reasons = {{"program_attached", 25, "\"x.exe\""}}}, 6);
     return node_.Do(
@@ -147,10 +148,15 @@ TEST_F(HeldMailTest, AWithdrawnMailIsInNoDigestAndAnEarlierDigestDoesNotReleaseI
   EXPECT_THAT(NextDay(), ElementsAre(testing::Key(kAlice)));
 }
 
-TEST_F(HeldMailTest, APostThatWaitsAtAListIsNotInQuarantine) {
+TEST_F(HeldMailTest, OnlyWhatTheFilterHoldsOfIncomingMailIsInQuarantineWhateverItsClass) {
   queue::QueuedMail mail = queue_->Show(Hold({kAlice, kBob})).value();
-  mail.recipients[0].last.answer = std::string(kWaitingAnswer) + "the list is moderated";
-  EXPECT_THAT(QuarantinedRecipientsOf(mail, nullptr), ElementsAre(1));
+  for (const mail::Class cls : {mail::Class::kHeld, mail::Class::kNormal}) {
+    for (const std::string_view name : queue::kHoldNames) {
+      mail.cls = cls;
+      mail.recipients[0].last.hold = queue::ParseHold(name);
+      EXPECT_THAT(QuarantinedRecipientsOf(mail, nullptr), SizeIs(name == "quarantine" ? 2 : 1)) << name;
+    }
+  }
 }
 
 TEST_F(HeldMailTest, EachUserIsToldOnceWhatIsNew) {
@@ -321,28 +327,14 @@ TEST_F(HeldMailTest, NobodyIsToldWhenDigestsAreOff) {
   EXPECT_THAT(RunDigests(), SizeIs(1));
 }
 
-TEST(AwaitsReview, IsTrueOfEachQuarantineAndFalseOfAHoldOrAFailure) {
-  const struct {
-    mail::Class cls;
-    std::string_view answer;
-    bool was_released;
-    bool awaits;
-  } rows[] = {{mail::Class::kHeld, "", false, true},
-              {mail::Class::kNormal, kQuarantinedByScript, false, true},
-              {mail::Class::kNormal, kWithdrawnAnswer, false, true},
-              {mail::Class::kNormal, queue::kNoTicket, false, true},
-              {mail::Class::kHeld, "451 later", true, false},
-              {mail::Class::kSuspect, "", false, false},
-              {mail::Class::kNormal, "550 no such user", false, false}};
-  for (const auto& row : rows) {
-    queue::QueuedMail mail;
-    mail.cls = row.cls;
-    queue::RecipientStatus recipient;
-    recipient.state = queue::RecipientState::kHeld;
-    recipient.last.answer = row.answer;
-    recipient.was_released = row.was_released;
-    EXPECT_EQ(AwaitsReview(mail, recipient), row.awaits) << row.answer;
-  }
+TEST_F(HeldMailTest, AnArchiveIsNotToldOfItsCopyAndGetsItWhenTheMailExpires) {
+  SetRules({.at = minutes(7 * 60), .keep = days(1)});
+  const queue::QueueId id = Hold({kAlice, kBob}, "letter", mail::Role::kArchive);
+  EXPECT_FALSE(node_.Run(releases_->FindDeletable(id, std::string(kBob))));
+  EXPECT_THAT(NextDay(), ElementsAre(testing::Key(kAlice)));
+  node_.clock().Advance(days(3));
+  node_.Do(digests_->Run());
+  EXPECT_THAT(StatesOf(id), ElementsAre(queue::RecipientState::kBounced, queue::RecipientState::kWaiting));
 }
 
 }  // namespace

@@ -1,7 +1,5 @@
 #include "deliver/quarantine/releases.h"
 
-#include <algorithm>
-#include <iterator>
 #include <optional>
 #include <utility>
 
@@ -67,12 +65,6 @@ async::Task<base::Result<>> Releases::ReleaseFor(queue::QueueId id, std::string 
 async::Task<base::Result<std::vector<std::uint32_t>>> Releases::FindDeletable(queue::QueueId id,
                                                                               std::string account) const {
   ASSIGN_OR_CO_RETURN(Held held, co_await FindFor(id, std::move(account)));
-  const std::vector<std::uint32_t> copies = ArchiveCopiesOf(held.mail);
-  const auto is_held = [&held](const queue::RecipientStatus& one) { return IsHeldFor(held.mail, one); };
-  const bool is_archive = std::ranges::find_first_of(held.recipients, copies) != held.recipients.end();
-  if (is_archive && std::cmp_greater(std::ranges::count_if(held.mail.recipients, is_held), copies.size())) {
-    co_return Error(Errc::kDenied, "the archive needs this mail if a recipient releases it; delete their copies first");
-  }
   co_return std::move(held.recipients);
 }
 
@@ -86,20 +78,10 @@ async::Task<base::Result<Releases::Recipients>> Releases::RecipientsOf(const que
   co_return recipients;
 }
 
-// Those that are still in quarantine.
-std::vector<std::uint32_t> Releases::ArchiveCopiesOf(const queue::QueuedMail& mail) const {
-  if (!world_.archive_copies) return {};
-  std::vector<std::uint32_t> copies = world_.archive_copies(mail.envelope);
-  std::erase_if(copies, [&mail](std::uint32_t copy) { return !IsHeldFor(mail, mail.recipients[copy]); });
-  return copies;
-}
-
 async::Task<base::Result<>> Releases::Let(Held held) {
   if (world_.before_release) co_await world_.before_release(held.mail.id, held.account);
-  std::vector<std::uint32_t> recipients;
-  std::ranges::set_union(held.recipients, ArchiveCopiesOf(held.mail), std::back_inserter(recipients));
-  // Still of class held: others may wait for it, and whoever has it released finds it in the INBOX.
-  CO_RETURN_IF_ERROR(co_await world_.release(held.mail.id, std::move(recipients), mail::Class::kHeld));
+  // The class stays, since others may wait for the mail. Whoever has it released finds it in the INBOX.
+  CO_RETURN_IF_ERROR(co_await world_.release(held.mail.id, std::move(held.recipients), held.mail.cls));
   if (world_.released != nullptr) world_.released->Add();
   base::LogInfo("held_mail_released", {{"queue_id", held.mail.id.ToString()}, {"to", held.account}});
   co_return base::Result<>();

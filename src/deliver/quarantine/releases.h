@@ -31,8 +31,6 @@ class Releases {
     base::Counter* released = nullptr;  // Mails, each for one user.
     // Hears of a mail that a user wants, while it is still held: a filter can learn from it. Null: nobody does.
     std::function<async::Task<void>(queue::QueueId, std::string account)> before_release{};
-    // The recipients of a mail that are archives, which get whatever a user releases. Null: there are none.
-    std::function<std::vector<std::uint32_t>(const mail::Envelope&)> archive_copies{};
     WithdrawnRecipients withdrawn{};
   };
   explicit Releases(World world) : world_(std::move(world)) {}
@@ -47,8 +45,7 @@ class Releases {
   async::Task<base::Result<>> Release(mail::Address address);
   // The same for a user who has been identified in another way. Errors: kNotFound, kDenied (it has a virus).
   async::Task<base::Result<>> ReleaseFor(queue::QueueId id, std::string account);
-  // The recipients to drop when that account deletes the mail. Errors: kNotFound, kDenied (it is an archive's copy of a
-  // mail that a user may still release).
+  // The recipients to drop when that account deletes the mail. Errors: kNotFound.
   async::Task<base::Result<std::vector<std::uint32_t>>> FindDeletable(queue::QueueId id, std::string account) const;
 
   // The indexes of the recipients for whom a mail is in quarantine, by the present addresses of their accounts.
@@ -63,7 +60,6 @@ class Releases {
   };
   async::Task<base::Result<Held>> Find(mail::Address address) const;
   async::Task<base::Result<Held>> FindFor(queue::QueueId id, std::string account) const;
-  std::vector<std::uint32_t> ArchiveCopiesOf(const queue::QueuedMail& mail) const;
   async::Task<base::Result<>> Let(Held held);
 
   World world_;

@@ -48,9 +48,8 @@ Task<Result<>> DropFor(Node::Parts* node, const queue::QueuedMail* mail,
   std::vector<std::uint32_t> recipients;
   for (std::uint32_t i = 0; i < mail->recipients.size(); ++i) {
     const bool is_held_copy = mail->recipients[i].state == queue::RecipientState::kHeld &&
-                              (mail::IsCopyOfSentMail(mail->envelope.recipients[i].role) ||
-                               mail->recipients[i].last.failed_copy == queue::FailedCopy::kArchive);
-    if (!is_held_copy && !deliver::held::IsHeldFor(*mail, mail->recipients[i])) continue;
+                              mail::IsCopyOfSentMail(mail->envelope.recipients[i].role);
+    if (!is_held_copy && !deliver::held::IsInQuarantine(mail->recipients[i])) continue;
     const std::string account = node->courier->AccountOf(mail->recipients[i].address);
     const auto has_it = [&](const history::AddressSpan& span) {
       return span.address == account && span.Has(mail->queued_at);

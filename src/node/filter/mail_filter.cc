@@ -29,6 +29,7 @@
 #include "node/filter/known_senders.h"
 #include "node/filter/recipient_checks.h"
 #include "node/filter/sender_decisions.h"
+#include "queue/held_mail.h"
 #include "routing/networks.h"
 
 namespace node {
@@ -150,7 +151,7 @@ async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id, std::
   const gateway::Queues queues = parts->mail->queues();
   const auto mail = (co_await queues.Show(id)).value_or(std::nullopt);
   // Others were held by an operator, or could not be delivered.
-  if (!mail || mail->cls != mail::Class::kHeld) co_return;
+  if (!mail || std::ranges::none_of(mail->recipients, queue::IsHeldByFilter)) co_return;
   const auto bytes = co_await filter::ReadExcerptOfKept(
       [&](std::uint64_t offset, std::uint64_t size) { return queues.ReadBody(id, offset, size); });
   if (!bytes) co_return;

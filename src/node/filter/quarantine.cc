@@ -36,7 +36,6 @@ Quarantine::Quarantine(World world, const NodeConfig& config)
                  .released = &world.metrics->AddCounter("posthorn_held_released",
                                                         "Quarantined messages released by their recipients."),
                  .before_release = world.before_release,
-                 .archive_copies = world.archive_copies,
                  .withdrawn = WithdrawnRecipientsAt(world.mailboxes)}),
       digests_({.executor = world.executor,
                 .queue = world.queue,

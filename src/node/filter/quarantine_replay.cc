@@ -32,7 +32,7 @@ constexpr std::size_t kJudgedMax = 32;  // By one request: each has a piece in m
 std::vector<std::uint32_t> HeldRecipients(const QueuedMail& mail) {
   std::vector<std::uint32_t> held;
   for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
-    if (deliver::held::IsHeldFor(mail, mail.recipients[i])) held.push_back(i);
+    if (deliver::held::IsInQuarantine(mail.recipients[i])) held.push_back(i);
   }
   // A release would approve these.
   for (const lists::WaitingPost& post : lists::WaitingPostsIn(mail)) std::erase(held, post.recipient);
