@@ -12,7 +12,7 @@ import zipfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from defaults.default_site import ANN, BOB, PARTNER, STRANGER, TEXT, DefaultSite, message
-from fixtures.filter_servers import GTUBE, Clamd, Opendkim, has
+from fixtures.filter_servers import GTUBE, Clamd, Opendkim, Rspamd, has
 from fixtures.posthorn_node import wait_until
 from fixtures.run_tests import run_tests
 
@@ -140,6 +140,11 @@ class VirusScanner(unittest.TestCase):
     def test_the_same_holds_for_a_milter(self):
         milter = Opendkim()
         self.check_outage(milter, "filter.milters", [milter.address], "the milter")
+
+    @unittest.skipUnless(has("rspamd"), "no Rspamd; run scripts/peers/unpack-peers.sh")
+    def test_the_same_holds_for_rspamd(self):
+        rspamd = Rspamd()
+        self.check_outage(rspamd, "filter.rspamd", rspamd.address, "Rspamd")
 
     def check_outage(self, server, key, value, name):
         def warnings():

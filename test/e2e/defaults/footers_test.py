@@ -87,11 +87,13 @@ class FootersTest(unittest.TestCase):
             return [mail.get("footer") for mail in self.site.call("trace.find", subject=subject)["mails"]]
 
         self.start()
-        for subject, page in (("Preview", "<body><p>Hello</p><div hidden>preview</body>"), ("Blank", "<body hidden>Hello</body>")):
+        pages = {"Preview": "<body><p>Hello</p><div hidden>preview</body>", "Blank": "<body hidden>Hello</body>",
+                 "White": "<body text=white>Hello</body>"}
+        for subject, page in pages.items():
             self.site.submit(message(subject, ANN, fields="Content-Type: text/html\r\n", body=page + "\r\n"))
         self.assertRegex(self.relayed("Preview").get_payload(), r"Sent by Ann Assistant\s*</div>\s*<div hidden>")
         self.assertNotIn("Sent by", self.relayed("Blank").get_payload())
-        wait_until(lambda: (traced("Preview"), traced("Blank")) == (["added"], ["malformed"]), "the trace has both outcomes")
+        wait_until(lambda: list(map(traced, pages)) == [["added"], ["malformed"], ["restyled"]], "the trace has each outcome")
 
 
 if __name__ == "__main__":

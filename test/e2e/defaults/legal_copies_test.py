@@ -1,6 +1,8 @@
 """A legal hold keeps what its account sends at each entrance, and what it receives without storing it."""
 
 import csv
+import email
+import json
 import os
 import pathlib
 import sys
@@ -9,7 +11,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from dav.dav_client import CALENDAR, DavClient, event
-from defaults.default_site import ANN, BOB, PARTNER, PASSWORD, DefaultSite, message
+from defaults.default_site import ADMIN, ANN, BOB, PARTNER, PASSWORD, DefaultSite, message
 from fixtures.jmap_client import JmapClient
 from fixtures.posthorn_node import free_port, wait_until
 
@@ -71,7 +73,7 @@ class HoldCopiesTest(unittest.TestCase):
         for subject in ("Redirected", "Rejected", "Edited", "Discarded", "Answered"):
             self.site.submit(message(subject, BOB, ANN, "X-Deal: heron\r\n"), ANN, login=BOB)
         self.await_empty_queue()
-        self.assertEqual(self.kept(), ["Away", "Edited", "Redirected", "Redirected", "Rejected"])
+        self.assertEqual(self.kept(), ["Away", "Edited", "Redirected", "Rejected"])
         self.assertEqual(self.kept(to=HOME), ["Redirected"])
         found = {row["subject"] for row in self.site.rows("compliance.search", "mails", accounts=[ANN], text="X-Deal: heron")}
         self.assertEqual(found, {"Redirected", "Rejected", "Edited", "Discarded", "Answered"})
@@ -90,6 +92,42 @@ class HoldCopiesTest(unittest.TestCase):
         self.assertEqual(self.kept(), addresses)
         self.assertEqual(self.kept(BOB), addresses, "he has the copies of a sender, and none of a recipient")
         wait_until(lambda: self.site.far.accepted(HOME) == len(addresses), "the forwarded mail")
+
+    def test_mail_that_the_server_makes_is_kept_when_an_alias_leads_it_past_the_account(self):
+        self.start()
+        self.site.run("alias", "add", ANN, HOME)
+        self.site.run("sieve", "put", BOB, "main", "-", "--activate", stdin=SCRIPT.replace(HOME, ANN))
+        self.site.submit(message("Redirected", ADMIN, BOB), BOB, login=ADMIN)
+        for subject in ("Rejected", "Answered"):
+            self.site.submit(message(subject, ANN, BOB), BOB)
+        wait_until(lambda: self.site.far.accepted(HOME) == 3, "the redirect, the bounce and the reply")
+        (bounce,) = (email.message_from_bytes(mail.text)["Subject"] for mail in self.site.far.mails if b"multipart/report" in mail.text)
+        self.assertCountEqual(self.kept(), ["Redirected", "Rejected", bounce, "Answered", "Away"])
+
+    def test_a_message_that_is_submitted_again_is_kept_once_for_each_envelope(self):
+        self.start()
+        offer, alarm = message("Offer", ANN, PARTNER), f"From: {ANN}\r\nSubject: Alarm\r\n\r\nThe door is open.\r\n"
+        for text in (offer, offer, alarm, alarm):
+            self.site.submit(text)
+        self.site.submit(offer, RIVAL)
+        self.assertEqual((self.kept(), self.kept(to=RIVAL)), (["Alarm", "Alarm", "Offer", "Offer"], ["Offer"]))
+
+    def test_a_rescue_names_the_account_of_a_copy_and_an_import_keeps_it_from_the_user(self):
+        self.start()
+        self.site.submit(message("Prices", ANN, PARTNER))
+        self.site.submit(message("Lunch", BOB, ANN), ANN, login=BOB)
+        self.await_empty_queue()
+        self.site.stop()
+        rescued = pathlib.Path(self.site.folder, "rescued")
+        self.site.run("mffs", "rescue", os.path.join(self.site.folder, "volume.mffs"), str(rescued))
+        (copy,) = (path for path in rescued.rglob("*.eml") if path.read_bytes().startswith(b"X-Legal-Hold: sent"))
+        where = json.loads(copy.with_suffix(".json").read_text())["where"]
+        self.assertEqual((copy.parent.name, where["kind"], where["account"]), ("deleted", "deleted", ANN))
+        self.site.start()
+        self.site.run("import", "mbox", ADMIN, str(rescued), "--owner", ANN)
+        self.assertEqual([row["subject"] for row in self.site.rows("compliance.search", "mails", accounts=[ADMIN], to=ANN)
+                          if row["subject"] == "Lunch"], ["Lunch"])
+        self.assertEqual(list(self.site.rows("compliance.search", "mails", accounts=[ADMIN], subject="Prices")), [])
 
     def test_submissions_by_jmap_and_invitations_from_any_calendar_are_kept(self):
         port = free_port()

@@ -3,6 +3,7 @@
 import email
 import os
 import re
+import smtplib
 import sys
 import unittest
 
@@ -74,6 +75,19 @@ class EnvelopeTest(unittest.TestCase):
         self.assertEqual(recorded(copy_of(site, "Prices", ADMIN)), [ADMIN, RIVAL])
         wait_until(lambda: site.mails(f"Shared/{desk}/Sent", BOB), "the team's copy")
         self.assertNotIn(RIVAL, site.mails(f"Shared/{desk}/Sent", BOB)["Prices"].as_string())
+
+    def test_the_copies_of_a_mail_in_parts_have_each_named_address(self):
+        site, staff = self.start(), "staff@example.org"
+        site.call("policy.set_account", address=ANN, sent_copy=BOB)
+        site.call("list.add", address=staff, members=[f"member{number}@far.test" for number in range(200)])
+        named = [*(f"guest{number}@far.test" for number in range(950)), staff]
+        with smtplib.SMTP("127.0.0.1", site.ports["smtp"], timeout=60) as smtp:  # A trusted client has no hourly limit.
+            self.assertEqual(smtp.sendmail(ANN, named, message("Party", ANN, staff)), {})
+        wait_until(lambda: not site.call("queue.list")["mails"], "an empty queue", 60)
+        with site.imap(BOB) as client:
+            client.select()
+            copies = [part[1] for part in client.fetch("1:*", "(BODY.PEEK[HEADER])")[1] if isinstance(part, tuple)]
+        self.assertCountEqual([address for copy in copies for address in recorded(email.message_from_bytes(copy))], named)
 
 
 if __name__ == "__main__":

@@ -215,7 +215,8 @@ class FiltersThatFail(unittest.TestCase):
 
     @unittest.skipUnless(has("rspamd"), "no Rspamd; run scripts/peers/unpack-peers.sh")
     def test_rspamd_that_is_killed_under_load(self):
-        with Rspamd() as rspamd, Node(top=f'filter.rspamd = "{rspamd.address}"\nfilter.others_wait = {WAIT}') as node:
+        with Rspamd() as rspamd, Node(top=f'filter.rspamd = "{rspamd.address}"\nfilter.others_wait = {WAIT}\n'
+                                          "filter.milters_defer = false") as node:
 
             def kill():
                 wait_until(lambda: count(node, filter="rspamd", outcome="answered") >= 5, "some mails are looked at", 60)

@@ -104,7 +104,7 @@ def plan_restore(life, run, disks):
 
 
 def forget_sync_states(site):
-    """A volume that is lost within minutes of its restore may share its era (docs/design/storage.md, "UIDs after a restore")."""
+    """A machine that is lost within minutes of its restore may share its era (docs/design/storage.md, "UIDs after a restore")."""
     site.dav_copies.clear()
     site.jmap_copies.clear()
 
