@@ -127,8 +127,8 @@ constexpr StateRow kStateRows[] = {
      .takeover = kUntouched, .note = "Those of a spread archive, with their mail."},
 
     // ---- Mail and settings ----
-    {.name = "mail", .records = {"retention/", "imap/metadata/", "vacated-names"},
-     .removal = kSuspended, .undelete = kRestored, .takeover = kUntouched,
+    {.name = "mail", .records = {"retention/", "imap/metadata/"}, .removal = kSuspended, .undelete = kRestored,
+     .takeover = kUntouched,
      .note = "With folders, flags and quota. A locked account still gets mail, and a removed one does not."},
     {.name = "calendars and contacts", .records = {"collections/"}, .removal = kSuspended, .undelete = kRestored,
      .takeover = kUntouched, .note = "They count for the quota. A restore adds what is missing, and invites nobody."},

@@ -177,25 +177,30 @@ async::Task<void> Notices::RepeatUnconfirmed() {
 // Whoever has stolen the account could have a script discard a mail that is delivered in the usual way.
 async::Task<base::Result<>> Notices::PutOnce(store::AccountId id, std::string occasion, std::string subject,
                                              std::string text) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await world_.mail->FindAccount(id));
   ASSIGN_OR_CO_RETURN(const store::Mailbox inbox, co_await world_.mail->FindMailbox(id, "INBOX"));
+  co_return co_await PutOnceInto(inbox.id, id, std::move(occasion), std::move(subject), std::move(text));
+}
+
+async::Task<base::Result<>> Notices::PutOnceInto(store::MailboxId folder, store::AccountId id, std::string occasion,
+                                                 std::string subject, std::string text) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await world_.mail->FindAccount(id));
   const base::Result<> put =
-      co_await PutIntoInbox(inbox.id, std::move(occasion), Compose(base::RandomHex(8), account.address, subject, text));
+      co_await Import(folder, std::move(occasion), Compose(base::RandomHex(8), account.address, subject, text));
   if (put || MayHaveStoredNotice(put.error())) co_return put;
   // The queue may be on other volumes, and keeps trying.
   co_return co_await SendHere(account.address, std::move(subject), std::move(text));
 }
 
 // As an import, because a mailbox takes each origin only once.
-async::Task<base::Result<>> Notices::PutIntoInbox(store::MailboxId inbox, std::string occasion, std::string message) {
-  replog::BodyWriter writer = world_.mail->NewBodyFor(store::PartitionOf(inbox), world_.mail->StreamOf(inbox));
+async::Task<base::Result<>> Notices::Import(store::MailboxId folder, std::string occasion, std::string message) {
+  replog::BodyWriter writer = world_.mail->NewBodyFor(store::PartitionOf(folder), world_.mail->StreamOf(folder));
   CO_RETURN_IF_ERROR(co_await writer.Write(message));
   ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
   store::ImportedMessage imported{.flags = {},
                                   .internal_date = world_.clock->WallNow(),
                                   .origin = mail::DigestOf("notice " + occasion),
                                   .uidl = {}};
-  CO_RETURN_IF_ERROR(co_await world_.mail->Import(inbox, std::move(imported), std::move(body)));
+  CO_RETURN_IF_ERROR(co_await world_.mail->Import(folder, std::move(imported), std::move(body)));
   co_return base::Result<>();
 }
 

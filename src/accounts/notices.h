@@ -63,6 +63,9 @@ class Notices {
   // Puts a mail into the INBOX, whatever the policy. All calls with the same `occasion` give one mail, at any node,
   // unless the INBOX refuses it and it is queued. After an error, call it again. On the engine's thread.
   async::Task<base::Result<>> PutOnce(store::AccountId id, std::string occasion, std::string subject, std::string text);
+  // The same for another folder of the account. A mail that this folder refuses is queued too, and reaches the INBOX.
+  async::Task<base::Result<>> PutOnceInto(store::MailboxId folder, store::AccountId id, std::string occasion,
+                                          std::string subject, std::string text);
 
  private:
   struct Window {
@@ -95,7 +98,7 @@ class Notices {
   async::Task<void> Deliver(store::AccountId id, Letter letter);
   async::Task<base::Result<>> DeliverOrFail(store::AccountId id, Letter letter);
   async::Task<void> RepeatUnconfirmed();
-  async::Task<base::Result<>> PutIntoInbox(store::MailboxId inbox, std::string occasion, std::string message);
+  async::Task<base::Result<>> Import(store::MailboxId folder, std::string occasion, std::string message);
   std::string Compose(const std::string& id, std::string address, std::string subject, std::string text) const;
 
   const World world_;

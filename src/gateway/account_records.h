@@ -34,10 +34,8 @@ namespace gateway {
 using store::AccountRecord;
 using store::DecodeValue;
 using store::EditValue;
+using store::kRecordUpdateAttemptsMax;
 using store::RecordEdit;
-
-// Of the writers that compete for a record one succeeds in each round, so this many can change it at the same moment.
-inline constexpr int kRecordUpdateAttemptsMax = 16;
 
 template <AccountRecord T>
 base::Result<std::string> NameOfRecord(std::string_view key) {
@@ -73,18 +71,8 @@ async::Task<base::Result<std::map<std::string, T>>> ListRecords(Client* client, 
 template <AccountRecord T>
 async::Task<base::Result<>> UpdateRecord(Client* client, store::AccountId account, std::string key,
                                          RecordEdit<T> edit) {
-  ASSIGN_OR_CO_RETURN(const std::string name, NameOfRecord<T>(key));
-  for (int attempt = 0; attempt < kRecordUpdateAttemptsMax; ++attempt) {
-    ASSIGN_OR_CO_RETURN(const auto stored, co_await client->GetValue(account, name));
-    ASSIGN_OR_CO_RETURN(auto change, EditValue<T>(name, stored, edit));
-    if (!change) co_return base::Result<>();
-    std::vector<store::ValueChange> changes;
-    changes.push_back(*std::move(change));
-    auto changed = co_await client->ChangeValues(account, std::move(changes));
-    if (changed) co_return base::Result<>();
-    if (changed.error().code() != base::Errc::kExists) co_return std::move(changed).error();
-  }
-  co_return base::Error(base::Errc::kBusy, "other writers keep changing the account value " + name + "; try again");
+  ASSIGN_OR_CO_RETURN(std::string name, NameOfRecord<T>(key));
+  co_return co_await store::UpdateValue<T>(client, account, std::move(name), std::move(edit));
 }
 
 }  // namespace gateway

@@ -39,6 +39,14 @@ Task<Result<>> AccountAccess::Create(std::string name) const {
   return client_->Ask<call::shared::Create>(account_, user_, std::move(name));
 }
 
+Task<Result<>> AccountAccess::CreateRestricted(std::string name, store::SpecialUse use) const {
+  constexpr std::uint32_t kVersionWithRestrictedCreation = 7;
+  if (client_->AllNodesHaveVersion(kVersionWithRestrictedCreation))
+    return Change({.action = store::MailboxChange::Action::kCreateRestricted, .name = std::move(name), .use = use});
+  if (use == store::SpecialUse::kNone) return Create(std::move(name));
+  return client_->CreateSpecialMailbox(account_, std::move(name), use);
+}
+
 Task<Result<>> AccountAccess::Delete(std::string name) const {
   return client_->Ask<call::shared::Delete>(account_, user_, std::move(name));
 }

@@ -33,6 +33,8 @@ class AccountAccess {
   // kNotFound, also for a name that is no mailbox.
   async::Task<base::Result<store::SharedMailbox>> Find(std::string name, store::MailboxDetail detail) const;
   async::Task<base::Result<>> Create(std::string name) const;
+  // For a rule or a delivery: see store::MailboxChange::Action::kCreateRestricted. Only the owner can give a use.
+  async::Task<base::Result<>> CreateRestricted(std::string name, store::SpecialUse use) const;
   async::Task<base::Result<>> Delete(std::string name) const;
   async::Task<base::Result<>> Rename(std::string from, std::string to) const;
   async::Task<base::Result<>> Change(store::MailboxChange change) const;

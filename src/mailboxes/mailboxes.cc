@@ -138,6 +138,11 @@ Task<Result<>> Mailboxes::Create(std::string name, store::SpecialUse use) {
   co_return made;
 }
 
+Task<Result<>> Mailboxes::CreateRestricted(std::string name) {
+  ASSIGN_OR_CO_RETURN(const Location location, co_await LocateNew(std::move(name)));
+  co_return co_await location.account.CreateRestricted(location.name, store::SpecialUse::kNone);
+}
+
 Task<Result<store::MailboxId>> Mailboxes::Delete(std::string name) {
   const Result<store::MailboxId> deleted = co_await DeleteOnce(name);
   co_return fence_.TakeWrongGuess() ? co_await DeleteOnce(name) : deleted;

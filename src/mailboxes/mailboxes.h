@@ -67,6 +67,8 @@ class Mailboxes {
   // ---- Changing folders ----
   // The folder inherits the rights on its parent. Errors: also kUnsupported (it cannot have that use).
   async::Task<base::Result<>> Create(std::string name, store::SpecialUse use = store::SpecialUse::kNone);
+  // For a rule: see store::MailboxChange::Action::kCreateRestricted.
+  async::Task<base::Result<>> CreateRestricted(std::string name);
   // Returns the id that the folder had, or 0 if the name stood for none.
   async::Task<base::Result<store::MailboxId>> Delete(std::string name);
   async::Task<base::Result<>> Rename(std::string from, std::string to);

@@ -22,6 +22,7 @@ struct Migration {
   Task<Result<>> (*of_site)(const accounts::Site* site) = nullptr;
   Task<Result<>> (*of_account)(const accounts::Site* site, store::AccountId account) = nullptr;
   std::uint32_t cluster_version = 0;  // The migration waits for it, because older nodes still write such records.
+  bool is_after_restores = true;      // It also runs after the restore of one account.
 };
 
 constexpr std::string_view kPolicyMigration = "built-in-policy";
@@ -35,6 +36,10 @@ constexpr std::array kMigrations{
     Migration{.name = "reserved-folders", .of_account = RenameReservedFolders},
     Migration{.name = "console-rules", .of_account = AdoptLegacyRules},
     Migration{.name = "open-subfolders", .of_account = accounts::CloseOpenSubfolders, .cluster_version = 7},
+    Migration{.name = "former-folder-names",
+              .of_account = AssumeFormerFolderNames,
+              .cluster_version = 7,
+              .is_after_restores = false},
 };
 
 // Removed accounts are included, because they can be undeleted. They are read last, so that no removal hides an
@@ -93,7 +98,8 @@ bool IsPolicyMigrated(const store::SiteTable& table) {
 
 Task<Result<>> MigrateAccount(const accounts::Site* site, store::AccountId account) {
   for (const Migration& migration : kMigrations) {
-    if (migration.of_account != nullptr) CO_RETURN_IF_ERROR(co_await migration.of_account(site, account));
+    if (migration.of_account != nullptr && migration.is_after_restores)
+      CO_RETURN_IF_ERROR(co_await migration.of_account(site, account));
   }
   co_return Result<>();
 }

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "accounts/audit_log.h"
+#include "accounts/lifecycle/detached.h"
 #include "accounts/login/app_passwords.h"
 #include "accounts/login/login_state.h"
 #include "accounts/notices.h"
@@ -96,6 +97,27 @@ TEST_F(Migrations, AnUpgradeTurnsTheOldScriptIntoRulesAndKeepsItsRevision) {
   EXPECT_EQ(listing.active, "mine");
   EXPECT_EQ(listing.texts.size(), 1U);
   EXPECT_EQ(listing.revision, revision);
+}
+
+TEST_F(Migrations, AnUpgradeButNoRestoreAssumesThatHiddenFoldersHadOtherNames) {
+  using store::AccessList;
+  constexpr store::Rights kReads = store::right::kLookup | store::right::kRead;
+  // Folder 7 is hidden from Bob, read-only for Cyd, and the only one that Dan has.
+  const AccessList old{.grants = {{"bob", store::kAllMailboxes, kReads},
+                                  {"bob", 7, 0},
+                                  {"cyd", store::kAllMailboxes, store::right::kAll},
+                                  {"cyd", 7, kReads},
+                                  {"dan", 7, kReads}}};
+  const std::string detached = accounts::DetachedNameOf<AccessList>("/held/1");
+  node_.Do(mail_.ChangeValues(id_, {accounts::PutRow("", old), accounts::PutDetached("/held/1", old)}));
+  node_.Do(MigrateAccount(&site_, id_));
+  EXPECT_TRUE(node_.Do(gateway::ReadAccessList(&mail_, id_)) == old);
+  node_.Do(MigrateSite(&site_));
+  AccessList expected = old;
+  for (const char* const user : {"bob", "dan"}) expected.grants.push_back({user, store::kDeletedMailboxes, 0});
+  EXPECT_TRUE(node_.Do(gateway::ReadAccessList(&mail_, id_)) == expected);
+  EXPECT_EQ(node_.Do(mail_.GetValue(id_, detached)).value_or(store::AccountValue()).bytes,
+            base::EncodeRecord(expected));
 }
 
 TEST_F(Migrations, AnUpgradedSiteGetsTheBuiltInPolicy) {

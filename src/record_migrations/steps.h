@@ -27,4 +27,8 @@ async::Task<base::Result<>> RenameReservedFolders(const accounts::Site* site, st
 // Turns the active script in which releases up to fc27dab5 have stored the console's rules into those rules.
 async::Task<base::Result<>> AdoptLegacyRules(const accounts::Site* site, store::AccountId account);
 
+// Releases up to b5f4e977 did not note that a hidden folder had left its name, which a rule may still use. So this
+// assumes it of each one: see store::AccessList::KeepExclusions().
+async::Task<base::Result<>> AssumeFormerFolderNames(const accounts::Site* site, store::AccountId account);
+
 }  // namespace record_migrations

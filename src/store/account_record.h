@@ -5,10 +5,13 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "async/asio.h"
 #include "base/record.h"
 #include "base/result.h"
 #include "store/account_value.h"
+#include "store/types.h"
 
 namespace store {
 
@@ -44,6 +47,33 @@ base::Result<std::optional<ValueChange>> EditValue(const std::string& name, cons
   const bool is_unchanged = stored ? change.bytes == stored->bytes : !record;
   if (is_unchanged) return std::nullopt;
   return change;
+}
+
+// Of the writers that compete for a record one succeeds in each round, so this many can change it at the same moment.
+inline constexpr int kRecordUpdateAttemptsMax = 16;
+
+// Read-modify-write: no change of another writer is lost. Borrows `values`, a MailStore or a gateway::Client.
+// Errors: those of `values` and `edit`, and kBusy (others keep changing the record).
+template <AccountRecord T, class Values>
+async::Task<base::Result<>> UpdateValue(Values* values, AccountId account, std::string name, RecordEdit<T> edit) {
+  const auto write = [values, account](std::vector<ValueChange> changes) {
+    if constexpr (requires { values->ChangeValues(account, ValueBatch()); }) {
+      return values->ChangeValues(account, values->NewValueBatch(std::move(changes)));
+    } else {
+      return values->ChangeValues(account, std::move(changes));
+    }
+  };
+  for (int attempt = 0; attempt < kRecordUpdateAttemptsMax; ++attempt) {
+    ASSIGN_OR_CO_RETURN(const auto stored, co_await values->GetValue(account, name));
+    ASSIGN_OR_CO_RETURN(auto change, EditValue<T>(name, stored, edit));
+    if (!change) co_return base::Result<>();
+    std::vector<ValueChange> changes;
+    changes.push_back(*std::move(change));
+    auto changed = co_await write(std::move(changes));
+    if (changed) co_return base::Result<>();
+    if (changed.error().code() != base::Errc::kExists) co_return std::move(changed).error();
+  }
+  co_return base::Error(base::Errc::kBusy, "other writers keep changing the account value " + name + "; try again");
 }
 
 }  // namespace store

@@ -15,7 +15,6 @@
 #include "store/names.h"
 #include "store/sharing/reserved_names.h"
 #include "store/sharing/shared_mail.h"
-#include "store/sharing/vacated_names.h"
 #include "store/special_use.h"
 
 namespace store {
@@ -275,7 +274,6 @@ async::Task<base::Result<>> MailStore::RenameMailbox(AccountId account, std::str
     co_return co_await engine_->MoveAll(inbox.id, target.id);
   }
   CO_RETURN_IF_ERROR(co_await CheckRenameIsNotReserved(this, account, old_name, new_name));
-  CO_RETURN_IF_ERROR(co_await RecordVacatedNames(this, account, old_name, Vacating::kByRename));
   ASSIGN_OR_CO_RETURN(const auto grants, co_await engine_->GrantsForName(account, new_name));
   const RenameMailboxEntry entry{.account = NumberOf(account),
                                  .from = old_name,

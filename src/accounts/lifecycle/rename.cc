@@ -122,7 +122,7 @@ class Renaming {
         mail_, owner, {}, [this](std::optional<store::AccessList>& list) -> Result<> {
           if (!list) return {};
           for (const store::Grant& grant : std::vector(list->grants)) {
-            if (grant.user == from_) RETURN_IF_ERROR(list->Set({to_, grant.uid_validity, grant.rights}));
+            if (grant.user == from_) RETURN_IF_ERROR(list->Put({to_, grant.uid_validity, grant.rights}));
           }
           return {};
         });

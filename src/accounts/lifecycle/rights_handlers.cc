@@ -185,24 +185,14 @@ Task<Result<>> DetachGivenRights(const Site* site, AccountChange* change) {
   });
 }
 
-// Not AccessList::Set(), which drops a grant without rights unless the user has one for all mailboxes. That may follow
-// later, also from a group, and the hidden folder must stay hidden then.
-Result<> AddGrantsOfUser(const std::string& user, const AccessList& detached, AccessList* list) {
-  for (const store::Grant& grant : detached.grants) {
-    RETURN_IF_ERROR(list->Set({user, grant.uid_validity, store::right::kLookup}));
-    list->grants.back().rights = grant.rights;
-  }
-  return {};
-}
-
 // `folders` are hidden from the user if they lie below one that is.
 Task<Result<>> StoreGrantsOfUser(gateway::Client* mail, store::AccountId owner, std::string user,
                                  const AccessList* detached, std::vector<store::Mailbox> folders = {}) {
   const auto add = [&](std::optional<AccessList>& list) -> Result<> {
     if (!list) list.emplace();
-    RETURN_IF_ERROR(AddGrantsOfUser(user, *detached, &*list));
-    RETURN_IF_ERROR(HideSubfolders(folders, user, &*list));
-    return {};
+    for (const store::Grant& grant : detached->grants)
+      RETURN_IF_ERROR(list->Put({user, grant.uid_validity, grant.rights}));
+    return HideSubfolders(folders, user, &*list);
   };
   co_return co_await gateway::UpdateRecord<AccessList>(mail, owner, {}, add);
 }
@@ -221,12 +211,17 @@ Task<Result<>> ReturnGrantsToAnyone(const Site* site, AccountChange* change, con
 }
 
 // If the user was away, the owner may have created folders meanwhile, which could not inherit the detached grants.
-Task<Result<>> GrantAgain(gateway::Client* mail, store::Account owner, std::string user, const AccessList* detached,
+Task<Result<>> GrantAgain(const Site* site, store::Account owner, std::string user, const AccessList* detached,
                           bool was_user_away) {
+  gateway::Client* const mail = site->mail;
   CO_RETURN_IF_ERROR(co_await gateway::IntroduceOwner(mail, owner.address, user));
   ASSIGN_OR_CO_RETURN(std::vector<store::Mailbox> folders, co_await mail->ListMailboxes(owner.id));
   std::vector<store::Mailbox> checked = was_user_away ? folders : std::vector<store::Mailbox>();
-  CO_RETURN_IF_ERROR(co_await StoreGrantsOfUser(mail, owner.id, user, detached, std::move(checked)));
+  Result<> stored = co_await StoreGrantsOfUser(mail, owner.id, user, detached, std::move(checked));
+  // Rights from a group or as anyone would come back without their exceptions.
+  if (!stored && stored.error().code() == base::Errc::kLimit && !FindExcludedUsers(*detached).empty())
+    stored = co_await EndSharingOfAllFolders(site, owner.id, {user});
+  CO_RETURN_IF_ERROR(stored);
   co_return co_await gateway::AdjustSubscriptions(mail, std::move(owner), std::move(user), std::move(folders));
 }
 
@@ -234,8 +229,8 @@ Task<Result<>> ReturnGrants(const Site* site, bool is_held, const AccountChange*
                             const AccessList* grants) {
   const store::Account& account = change->account;
   if (!mail::IsRemovedAddress(other.address)) {
-    co_return co_await GrantAgain(site->mail, is_held ? other : account, is_held ? account.address : other.address,
-                                  grants, is_held);
+    co_return co_await GrantAgain(site, is_held ? other : account, is_held ? account.address : other.address, grants,
+                                  is_held);
   }
   // The other account is removed too, so the grants wait for its undelete.
   AccessList waiting = *grants;
@@ -243,7 +238,8 @@ Task<Result<>> ReturnGrants(const Site* site, bool is_held, const AccountChange*
     // The owner may have created folders between the two removals.
     for (store::Grant& grant : waiting.grants) grant.user = account.address;
     ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await site->mail->ListMailboxes(other.id));
-    CO_RETURN_IF_ERROR(HideSubfolders(folders, account.address, &waiting));
+    // What does not fit is closed by the owner's undelete.
+    if (!HideSubfolders(folders, account.address, &waiting)) waiting = *grants;
   }
   CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(
       other.id, {PutDetachedGrants(is_held ? kGivenKey : kHeldKey, account.id, waiting)}));

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -14,121 +13,136 @@
 #include <fmt/ranges.h>
 
 #include "accounts/notices.h"
+#include "accounts/rights/group_rights.h"
+#include "base/log.h"
 #include "gateway/sharing.h"
 #include "store/names.h"
 
 namespace accounts {
 namespace {
 
+using async::Task;
 using base::Result;
+using store::AccessList;
+using Folders = std::vector<const store::Mailbox*>;
 
-// The UIDVALIDITY of each folder by its name, so parents come before their subfolders.
-using FoldersByName = std::map<std::string, std::uint32_t, std::less<>>;
+constexpr std::string_view kClosedSubject = "Some of your folders are no longer shared";
 
-FoldersByName IndexByName(const std::vector<store::Mailbox>& mailboxes) {
-  FoldersByName folders;
+// Hides from `user` or, if that is empty, from everybody. Returns the folders that were open. The list may become too
+// long, so that the owner learns of the folders then too, but only so far that the work stays bounded.
+Folders AppendHidingGrants(const std::vector<store::Mailbox>& mailboxes, std::string_view user, AccessList* list) {
+  std::map<std::string_view, const store::Mailbox*> by_name;  // Parents come before their subfolders.
   for (const store::Mailbox& mailbox : mailboxes) {
-    if (mailbox.exists) folders.emplace(mailbox.name, mailbox.uid_validity);
+    if (mailbox.exists) by_name.emplace(mailbox.name, &mailbox);
   }
-  return folders;
+  Folders closed;
+  for (const auto& [name, folder] : by_name) {
+    const store::Mailbox* parent = nullptr;
+    for (const std::string_view above : store::ParentNames(name)) {
+      if (const auto found = by_name.find(above); found != by_name.end()) parent = found->second;
+    }
+    if (parent == nullptr || list->grants.size() > 4 * AccessList::kGrantsMax) continue;
+    std::vector<store::Grant> hiding = list->FindGrantsToHide(parent->uid_validity, folder->uid_validity);
+    std::erase_if(hiding, [user](const store::Grant& grant) { return !user.empty() && grant.user != user; });
+    if (!hiding.empty()) closed.push_back(folder);
+    list->grants.insert(list->grants.end(), hiding.begin(), hiding.end());
+  }
+  return closed;
 }
 
-std::optional<std::uint32_t> FindNearestParent(const FoldersByName& folders, std::string_view name) {
-  std::optional<std::uint32_t> nearest;
-  for (const std::string_view parent : store::ParentNames(name)) {
-    if (const auto found = folders.find(parent); found != folders.end()) nearest = found->second;
-  }
-  return nearest;
-}
-
-// A user from whom folders are hidden may get rights on all folders only later: after an undelete, those of a group
-// come back last. Returns a grant that stands in for those, for each such user.
-std::vector<store::Grant> AddStandInGrants(store::AccessList* list) {
-  std::vector<store::Grant> added;
-  const std::vector<store::Grant> before = list->grants;
-  for (const store::Grant& grant : before) {
-    if (grant.rights != 0 || list->RightsOf(grant.user, store::kAllMailboxes) != 0) continue;
-    if (grant.user == store::kAnyone || list->IsExceptionToAnyone(grant)) continue;
-    added.push_back({grant.user, store::kAllMailboxes, store::right::kRead});
-    list->grants.push_back(added.back());
-  }
-  return added;
-}
-
-std::set<std::string> UsersWithRight(const store::AccessList& list, std::uint32_t uid_validity, store::Rights right) {
-  std::set<std::string> users;
-  for (const store::Grant& grant : list.GrantsOn(uid_validity)) {
-    if (store::HasAll(grant.rights, right)) users.insert(grant.user);
-  }
-  return users;
-}
-
-// Returns those of the names that everybody who reads the INBOX can list.
-std::vector<std::string> NamesKnownToInboxReaders(const store::AccessList& list, const FoldersByName& folders,
-                                                  std::vector<std::string> names) {
-  const auto inbox = folders.find(store::kInbox);
-  const std::set<std::string> readers =
-      UsersWithRight(list, inbox == folders.end() ? store::kAllMailboxes : inbox->second, store::right::kRead);
-  std::erase_if(names, [&](const std::string& name) {
-    const std::uint32_t folder = folders.at(name);
-    // This user may read the INBOX as one of a domain or a group.
-    const auto hides = [folder](const store::Grant& grant) {
-      return grant.uid_validity == folder && !store::HasAll(grant.rights, store::right::kLookup);
-    };
-    return std::ranges::any_of(list.grants, hides) ||
-           !std::ranges::includes(UsersWithRight(list, folder, store::right::kLookup), readers);
+// A grant does not tell whether the rights of anyone cover its user, so they count for reading but not for listing.
+bool IsListedToAllReaders(const AccessList& list, std::uint32_t folder, std::uint32_t inbox) {
+  return std::ranges::none_of(list.grants, [&](const store::Grant& grant) {
+    if (grant.uid_validity != folder && grant.uid_validity != inbox) return false;
+    return store::HasAll(list.RightsOfColleague(grant.user, inbox), store::right::kRead) &&
+           !store::HasAll(list.RightsOf(grant.user, folder), store::right::kLookup);
   });
-  return names;
 }
 
-std::string DescribeClosedFolders(std::vector<std::string> names, bool has_more) {
-  if (has_more) names.emplace_back("(folders whose names not all readers of your INBOX may know)");
-  return fmt::format(
+// A folder whose name some reader of the INBOX does not know gets a mail of its own, which names nothing.
+Task<Result<>> TellOfClosedFolders(const Site* site, store::AccountId owner, const AccessList* before, Folders closed) {
+  constexpr std::string_view kText =
       "These folders of yours lie below a folder that is hidden from some of the\r\n"
       "people who share your mailbox. They were not hidden themselves, so those\r\n"
       "people may have read them. They are hidden now:\r\n\r\n  {}\r\n\r\n"
-      "If one of them was open on purpose, share it again.\r\n",
-      fmt::join(names, "\r\n  "));
+      "If one of them was open on purpose, share it again.\r\n";
+  ASSIGN_OR_CO_RETURN(const store::Mailbox inbox, co_await site->mail->FindMailbox(owner, std::string(store::kInbox)));
+  std::vector<std::string_view> names;
+  for (const store::Mailbox* const folder : closed) {
+    if (IsListedToAllReaders(*before, folder->uid_validity, inbox.uid_validity)) {
+      names.push_back(folder->name);
+      continue;
+    }
+    const std::string own = fmt::format(kText, "(the folder that has this mail)");
+    CO_RETURN_IF_ERROR(co_await site->notices->PutOnceInto(folder->id, owner, own, std::string(kClosedSubject), own));
+  }
+  if (names.size() < closed.size()) names.emplace_back("(each other folder that has a mail with this subject)");
+  const std::string text = fmt::format(kText, fmt::join(names, "\r\n  "));
+  co_return co_await site->notices->PutOnce(owner, text, std::string(kClosedSubject), text);
 }
 
 }  // namespace
 
-Result<std::vector<std::string>> HideSubfolders(const std::vector<store::Mailbox>& mailboxes, std::string_view user,
-                                                store::AccessList* list) {
-  const FoldersByName folders = IndexByName(mailboxes);
-  const std::vector<store::Grant> stand_ins = AddStandInGrants(list);
-  std::vector<std::string> closed;
-  for (const auto& [name, uid_validity] : folders) {
-    const std::optional<std::uint32_t> parent = FindNearestParent(folders, name);
-    if (!parent) continue;
-    // Hiding only appends grants.
-    const std::size_t count = list->grants.size();
-    RETURN_IF_ERROR(list->HideLike(*parent, uid_validity));
-    const auto is_of_another = [user](const store::Grant& grant) { return !user.empty() && grant.user != user; };
-    const auto added = list->grants.begin() + static_cast<std::ptrdiff_t>(count);
-    list->grants.erase(std::remove_if(added, list->grants.end(), is_of_another), list->grants.end());
-    if (list->grants.size() > count) closed.push_back(name);
-  }
-  for (const store::Grant& grant : stand_ins) std::erase(list->grants, grant);
-  return closed;
+Result<> HideSubfolders(const std::vector<store::Mailbox>& mailboxes, std::string_view user, AccessList* list) {
+  AppendHidingGrants(mailboxes, user, list);
+  if (list->grants.size() <= AccessList::kGrantsMax) return {};
+  return base::Error(base::Errc::kLimit, "the access list has no room to hide the subfolders of hidden folders");
 }
 
-async::Task<Result<>> CloseOpenSubfolders(const Site* site, store::AccountId owner) {
-  ASSIGN_OR_CO_RETURN(const store::AccessList before, co_await gateway::ReadAccessList(site->mail, owner));
+std::set<std::string> FindExcludedUsers(const AccessList& list) {
+  std::set<std::string> users;
+  for (const store::Grant& grant : list.grants) {
+    const bool is_on_folder = grant.uid_validity != store::kAllMailboxes && !grant.IsOnCollection();
+    if (is_on_folder && !store::HasAll(grant.rights, store::right::kRead)) users.insert(grant.user);
+  }
+  return users;
+}
+
+Task<Result<>> CloseOpenSubfolders(const Site* site, store::AccountId owner) {
+  ASSIGN_OR_CO_RETURN(const AccessList before, co_await gateway::ReadAccessList(site->mail, owner));
   if (before.grants.empty()) co_return Result<>();
-  store::AccessList trial = before;
+  AccessList trial = before;
   ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> mailboxes, co_await site->mail->ListMailboxes(owner));
-  ASSIGN_OR_CO_RETURN(const std::vector<std::string> closed, HideSubfolders(mailboxes, {}, &trial));
+  Folders closed = AppendHidingGrants(mailboxes, {}, &trial);
   if (closed.empty()) co_return Result<>();
   // The mail comes first, because after the change a repetition would find nothing to tell.
-  const std::vector<std::string> named = NamesKnownToInboxReaders(before, IndexByName(mailboxes), closed);
-  const std::string text = DescribeClosedFolders(named, named.size() < closed.size());
-  CO_RETURN_IF_ERROR(co_await site->notices->PutOnce(owner, text, "Some of your folders are no longer shared", text));
-  const auto edit = [&mailboxes](std::optional<store::AccessList>& list) -> Result<> {
-    if (list) RETURN_IF_ERROR(HideSubfolders(mailboxes, {}, &*list));
-    return {};
+  CO_RETURN_IF_ERROR(co_await TellOfClosedFolders(site, owner, &before, std::move(closed)));
+  const auto edit = [&mailboxes](std::optional<AccessList>& list) {
+    return list ? HideSubfolders(mailboxes, {}, &*list) : Result<>();
   };
-  co_return co_await gateway::UpdateRecord<store::AccessList>(site->mail, owner, {}, edit);
+  const Result<> hidden = co_await gateway::UpdateRecord<AccessList>(site->mail, owner, {}, edit);
+  if (hidden || hidden.error().code() != base::Errc::kLimit) co_return hidden;
+  co_return co_await EndSharingOfAllFolders(site, owner, FindExcludedUsers(before));
+}
+
+Task<Result<>> EndSharingOfAllFolders(const Site* site, store::AccountId owner, std::set<std::string> users) {
+  const async::TaskLock::Held no_sync = co_await site->group_sync->Take();
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await site->mail->FindAccount(owner));
+  ASSIGN_OR_CO_RETURN(const auto groups, co_await ReadRow<GroupRights>(site->mail, KeyOf(owner)));
+  const std::string text = fmt::format(
+      "The access list of your mailbox has no room to hide all that should be\r\n"
+      "hidden. So the rights on all your folders have ended for groups, for\r\n"
+      "anyone, and for these people:\r\n\r\n  {}\r\n\r\n"
+      "Remove some rights or folders. Then share the mailbox again, and hide\r\n"
+      "each hidden folder again together with its subfolders.\r\n",
+      fmt::join(users, "\r\n  "));
+  CO_RETURN_IF_ERROR(co_await site->notices->PutOnce(owner, text, "Your mailbox is shared with fewer people", text));
+  users.emplace(store::kAnyone);
+  if (groups) users.insert(groups->members.begin(), groups->members.end());
+  const auto is_ended = [&users](const store::Grant& grant) {
+    return grant.uid_validity == store::kAllMailboxes && grant.rights != 0 && users.contains(grant.user);
+  };
+  const auto edit = [&is_ended](std::optional<AccessList>& list) {
+    if (list) std::erase_if(list->grants, is_ended);
+    return Result<>();
+  };
+  CO_RETURN_IF_ERROR(co_await gateway::ChangeRightsOfAnyone(
+      site->mail, account, /*grants=*/false, gateway::UpdateRecord<AccessList>(site->mail, owner, {}, edit)));
+  base::LogWarning("sharing_ended",
+                   {{"account", account.address},
+                    {"advice", "its access list is too full to hide folders; see `posthorn acl list`"}});
+  if (groups) co_return co_await Commit(site, {RemoveRow<GroupRights>(KeyOf(owner))});
+  co_return Result<>();
 }
 
 }  // namespace accounts

@@ -79,6 +79,7 @@ Task<Result<std::string>> RemarkOn(sieve::Evaluation* evaluation, const sieve::A
     co_return why.empty() ? "" : "not sent: " + why;
   }
   ASSIGN_OR_CO_RETURN(const std::optional<sieve::Folder> folder, co_await evaluation->FolderFor(*store));
+  if (!folder && !store->folder) co_return "in INBOX";
   if (!folder) co_return store->creates ? "creates the folder" : "the folder does not exist, so the mail is kept";
   if (folder->id == 0) co_return evaluation->job().cls == mail::Class::kSuspect ? "in Junk" : "in INBOX";
   co_return folder->name == store->folder ? "" : "in " + folder->name;

@@ -16,8 +16,6 @@
 #include "deliver/local/script_sending.h"
 #include "deliver/local/warned_filing.h"
 #include "deliver/quarantine/quarantine.h"
-#include "gateway/account_records.h"
-#include "gateway/sharing.h"
 #include "mail/address/archive_shard.h"
 #include "mail/address/spam_trap.h"
 #include "mail/shared_names.h"
@@ -29,7 +27,6 @@
 #include "sieve/lexer.h"
 #include "sieve/replies.h"
 #include "store/names.h"
-#include "store/sharing/vacated_names.h"
 
 namespace deliver {
 namespace {
@@ -178,14 +175,16 @@ class ScriptDelivery::Attempt {
   }
 
   Task<Result<>> Place(std::size_t action) {
-    sieve::Store store = std::get<sieve::Store>(plan_.actions[action].what);
+    const sieve::Store store = std::get<sieve::Store>(plan_.actions[action].what);
     ASSIGN_OR_CO_RETURN(std::optional<sieve::Folder> folder, co_await evaluation_->FolderFor(store));
     // A personal folder takes the place of a shared one only for as long as that cannot be created.
     const bool is_substitute = folder && store.folder && mail::LooksShared(*store.folder) &&
                                folder->name == mail::PersonalFolderName(*store.folder);
-    if (!folder) CO_RETURN_IF_ERROR(co_await AimAtVacatedName(&store));
     if (store.creates && (!folder || is_substitute)) {
       ASSIGN_OR_CO_RETURN(folder, co_await CreateFolder(&store));
+    }
+    if (!folder) {
+      ASSIGN_OR_CO_RETURN(folder, co_await FindSubstitute(&store));
     }
     if (!folder) {
       KeepInstead(action, "the folder " + sieve::Quoted(*store.folder) +
@@ -204,20 +203,6 @@ class ScriptDelivery::Attempt {
     }
     if (folder->id == 0 && mail_->claim->cls == mail::Class::kSuspect) remarks_[action] = "in Junk";
     if (folder->id != 0 && folder->name != store.folder) remarks_[action] = "in " + sieve::Quoted(folder->name);
-    co_return Result<>();
-  }
-
-  // If the missing folder was a hidden one, `action` is changed to create it again, which the store does hidden. The
-  // INBOX may have readers from whom that mail was kept.
-  Task<Result<>> AimAtVacatedName(sieve::Store* action) {
-    ASSIGN_OR_CO_RETURN(const auto vacated, co_await gateway::ReadRecord<store::VacatedNames>(client_, account_.id));
-    if (!vacated) co_return Result<>();
-    sieve::Folders former;
-    for (const store::VacatedName& one : vacated->names) former.push_back({.name = one.name});
-    if (const sieve::Folder* const found = sieve::FindFolder(former, *action->folder)) {
-      action->folder = found->name;
-      action->creates = true;
-    }
     co_return Result<>();
   }
 
@@ -246,37 +231,30 @@ class ScriptDelivery::Attempt {
   }
 
   // A shared folder if the account has the right to create it, and else a personal one. Returns nothing if the store
-  // does not take a folder of this name, or no further one and no parent can stand in.
+  // does not take a folder of this name, or no further one.
   Task<Result<std::optional<sieve::Folder>>> CreateFolder(const sieve::Store* store) {
     if (mail::LooksShared(*store->folder)) {
-      const Result<> created = co_await evaluation_->mailboxes()->Create(*store->folder);
+      const Result<> created = co_await evaluation_->mailboxes()->CreateRestricted(*store->folder);
       if (!created && created.error().code() != Errc::kExists && !sieve::IsAboutName(created.error()))
         co_return base::Error(created.error());
       if (created) CO_RETURN_IF_ERROR(co_await evaluation_->mailboxes()->Subscribe(*store->folder, true));
       ASSIGN_OR_CO_RETURN(const auto shared, co_await evaluation_->FolderFor(*store));
       if (shared) co_return shared;
     }
-    const auto own = co_await mailboxes::EnsureFolder(client_, account_.id, evaluation_->NameToCreate(*store),
+    const auto own = co_await mailboxes::EnsureFolder(client_, account_.id, evaluation_->NameOfMissing(*store),
                                                       {.use = sieve::UseOfAttribute(store->special_use)});
     if (own) co_return sieve::Folder{.name = own->mailbox.name, .id = own->mailbox.id.value()};
-    if (own.error().code() == Errc::kLimit)
-      co_return co_await FindParentWithOwnRights(evaluation_->NameToCreate(*store));
-    if (own.error().code() == Errc::kInvalid) co_return std::nullopt;
+    if (own.error().code() == Errc::kLimit || own.error().code() == Errc::kInvalid) co_return std::nullopt;
     co_return base::Error(own.error());
   }
 
-  // Returns the nearest folder above the name that has grants of its own. That folder takes the mail when no further
-  // folder can be created, because the INBOX may be open to those from whom it is hidden.
-  Task<Result<std::optional<sieve::Folder>>> FindParentWithOwnRights(std::string name) {
-    ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(client_, account_.id));
-    std::optional<sieve::Folder> nearest;
-    for (const std::string_view above : store::ParentNames(name)) {
-      const Result<store::Mailbox> found = co_await client_->FindMailbox(account_.id, std::string(above));
-      if (!found && found.error().code() != Errc::kNotFound) co_return base::Error(found.error());
-      if (found && found->exists && list.HasOwnGrants(found->uid_validity))
-        nearest = sieve::Folder{.name = found->name, .id = found->id.value()};
-    }
-    co_return nearest;
+  // The INBOX may have readers from whom the missing folder is hidden. Then no failure is reported either, because the
+  // report would name the folder and the mail there. Returns nothing if a `fileinto` has failed in the usual way.
+  Task<Result<std::optional<sieve::Folder>>> FindSubstitute(const sieve::Store* store) {
+    ASSIGN_OR_CO_RETURN(const auto substitute, co_await mailboxes::EnsureSubstituteFolder(
+                                                   client_, account_.id, evaluation_->NameOfMissing(*store)));
+    if (substitute) co_return sieve::Folder{.name = substitute->name, .id = substitute->id.value()};
+    co_return store->folder ? std::nullopt : std::optional(sieve::Folder{});
   }
 
   // The script's owner gets a report, and the mail of a `fileinto` or `redirect` goes where it would without a script.

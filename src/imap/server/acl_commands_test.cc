@@ -8,7 +8,6 @@
 #include "gateway/sharing.h"
 #include "imap/server/testing.h"
 #include "store/inbox_testing.h"
-#include "store/sharing/vacated_names.h"
 
 namespace imap {
 namespace {
@@ -66,7 +65,6 @@ class Sharing : public testing::Test {
 TEST(SharingRecords, MatchTheirGoldenSamples) {
   EXPECT_TRUE(gateway::MatchesGoldenSample(store::AccessList{.is_team = true, .grants = {{"bob@example.test", 7, 3}}}));
   EXPECT_TRUE(gateway::MatchesGoldenSample(gateway::SharingAccount()));
-  EXPECT_TRUE(gateway::MatchesGoldenSample(store::VacatedNames{.names = {{"HR", 7}}}));
 }
 
 struct Guarded {

@@ -124,11 +124,10 @@ Task<Result<std::optional<Folder>>> Evaluation::FolderFor(Store store) {
     return folder == nullptr ? std::nullopt : std::optional(*folder);
   };
   if (!store.folder) {
-    const auto address = mail::Address::Parse(inputs_.recipient, mail::kStoredAddress);
-    const bool has_detail = address && !address->Detail(inputs_.delimiter).empty();
-    if (!has_detail || !runner_->settings().files_by_detail || job_.cls == mail::Class::kSuspect) co_return Folder{};
+    const std::string detail = FolderInDetail();
+    if (detail.empty()) co_return Folder{};
     CO_RETURN_IF_ERROR(co_await ListFolders());
-    co_return optional_of(FindFolderOfDetail(folders_, address->Detail(inputs_.delimiter))).value_or(Folder{});
+    co_return optional_of(FindFolderOfDetail(folders_, detail));
   }
   if (!store.special_use.empty()) {
     CO_RETURN_IF_ERROR(co_await ListFolders());
@@ -142,6 +141,16 @@ Task<Result<std::optional<Folder>>> Evaluation::FolderFor(Store store) {
   if (mail::LooksShared(*store.folder) && store.folder->contains('&')) CO_RETURN_IF_ERROR(co_await ListSharedFolders());
   CO_RETURN_IF_ERROR(co_await ListFolders());
   co_return optional_of(FindFolder(folders_, *store.folder));
+}
+
+std::string Evaluation::NameOfMissing(const Store& store) const {
+  return NameOfNewFolder(folders_, store.folder ? *store.folder : FolderInDetail());
+}
+
+std::string Evaluation::FolderInDetail() const {
+  const auto address = mail::Address::Parse(inputs_.recipient, mail::kStoredAddress);
+  if (!address || !runner_->settings().files_by_detail || job_.cls == mail::Class::kSuspect) return {};
+  return std::string(address->Detail(inputs_.delimiter));
 }
 
 std::string_view Evaluation::WhyLeftOut(const Action& action) {

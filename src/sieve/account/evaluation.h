@@ -53,10 +53,10 @@ class Evaluation {
   async::Task<base::Result<Plan>> Run();
 
   // Where the copy goes. The id is 0 where the mail would go without a script. Nothing: there is no such folder into
-  // which the account may file.
+  // which the account may file, or none for the recipient's detail.
   async::Task<base::Result<std::optional<Folder>>> FolderFor(Store store);
   // For a folder that FolderFor() has not found.
-  std::string NameToCreate(const Store& store) const { return NameOfNewFolder(folders_, *store.folder); }
+  std::string NameOfMissing(const Store& store) const;
   // Why a vacation reply, notification or redirect must not be sent for this message; empty: it may.
   std::string_view WhyLeftOut(const Action& action);
   // Whether mail to the address reaches this account, and no other one.
@@ -69,6 +69,8 @@ class Evaluation {
   const SeenIds& seen() const { return seen_; }
 
  private:
+  // Returns the recipient's detail if the mail is filed by it, and else an empty text.
+  std::string FolderInDetail() const;
   async::Task<base::Result<>> ReadHeader();
   async::Task<base::Result<>> ReadBody();
   void SetMessage(const std::string& text, bool has_body);

@@ -6,13 +6,10 @@
 #include <utility>
 
 #include "base/random.h"
-#include "store/account_record.h"
 #include "store/engine/engine.h"
-#include "store/index/account_values.h"
 #include "store/index/query_rows.h"
 #include "store/names.h"
 #include "store/sharing/user_access.h"
-#include "store/sharing/vacated_names.h"
 
 namespace store {
 namespace {
@@ -27,19 +24,10 @@ bool AllNodesKnowGrants(const replog::Log& log, replog::PartitionId partition) {
   return log.AllNodesKnow(partition, static_cast<std::uint8_t>(EntryType::kCreateMailbox), kEntryVersionWithGrants);
 }
 
-base::Result<bool> QueryIsAtOrBelowVacatedName(const ReadView& view, AccountId account, std::string_view name) {
-  ASSIGN_OR_RETURN(const auto value, QueryValue(view, account, VacatedNames::kName));
-  if (!value.has_value()) return false;
-  ASSIGN_OR_RETURN(const auto vacated, DecodeValue<VacatedNames>(*value));
-  return std::ranges::any_of(vacated.record.names,
-                             [name](const VacatedName& one) { return name == one.name || IsBelow(name, one.name); });
-}
-
 base::Result<bool> QueryNameNeedsGrants(const ReadView& view, AccountId account, std::string_view name, bool all_know) {
   ASSIGN_OR_RETURN(const UserAccess owner, QueryAccess(view, account, {}));
   if (owner.list.grants.empty()) return false;
-  ASSIGN_OR_RETURN(const bool is_vacated, QueryIsAtOrBelowVacatedName(view, account, name));
-  if (is_vacated || (all_know && name.contains('/'))) return true;
+  if (all_know) return true;
   for (const std::string_view parent : ParentNames(name)) {
     const base::Result<Mailbox> found = QueryMailboxByName(view, account, std::string(parent));
     if (!found.has_value() && found.error().code() != base::Errc::kNotFound) return base::Error(found.error());

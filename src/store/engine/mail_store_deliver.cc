@@ -6,6 +6,7 @@
 #include "store/flags.h"
 #include "store/log/results.h"
 #include "store/mail_store.h"
+#include "store/sharing/shared_mail.h"
 #include "store/special_use.h"
 
 namespace store {
@@ -112,7 +113,8 @@ async::Task<base::Result<std::uint32_t>> JunkOf(MailStore* store, MailboxNames* 
       co_return NumberOf(junk->id);
     }
     if (is_last) break;
-    made = co_await store->CreateMailbox(account, name);
+    const MailboxChange create{.action = MailboxChange::Action::kCreateRestricted, .name = name};
+    made = co_await store->shared()->Change(account, {}, create);
   }
   // As many names as it may have: then junk goes to the INBOX.
   if (!made && made.error().code() != base::Errc::kLimit && made.error().code() != base::Errc::kExists) {

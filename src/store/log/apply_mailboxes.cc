@@ -96,10 +96,11 @@ base::Result<std::string> CreateName(Changeset& changes, replog::PartitionId par
     return base::Error(base::Errc::kExists, "the mailbox " + std::string(entry.name) + " exists already");
   }
   if (!HasRoomFor(*tree, entry.name, entry.names_max)) return TooManyNames(entry.names_max);
-  RETURN_IF_ERROR(InheritGrants(changes, partition, *tree, entry));
+  const bool restricted = change != nullptr && change->action == MailboxChange::Action::kCreateRestricted;
+  RETURN_IF_ERROR(InheritGrants(changes, partition, *tree, entry, restricted));
   tree->AddParents(entry.name);
   const NameRow made = tree->AddMailbox(entry.name, 0, IfFree(entry.use, *tree));
-  if (change != nullptr) tree->Put(entry.name, made, Amended(made, *change));
+  if (change != nullptr && !restricted) tree->Put(entry.name, made, Amended(made, *change));
   tree->Write();
   return std::string();
 }
@@ -183,6 +184,11 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   if (!tree.has_value()) return base::Error(base::Errc::kNotFound, "no such account");
   const NameRow row = tree->Find(entry.name).value_or(NameRow());
   const SpecialUse use = entry.use.value_or(SpecialUse::kNone);
+  if (entry.action == MailboxChange::Action::kCreateRestricted) {
+    const CreateMailboxEntry create{
+        .account = entry.account, .name = entry.name, .names_max = entry.names_max, .use = use, .grants = entry.grants};
+    return CreateName(changes, partition, create, &entry);
+  }
   if (use != row.use && IfFree(use, *tree) != use)
     return base::Error(base::Errc::kDenied, "another mailbox has this special use");
   if (entry.action == MailboxChange::Action::kCreate) {

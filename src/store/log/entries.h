@@ -255,7 +255,9 @@ struct ChangeMailboxEntry {
   std::uint64_t modseq = 0;  // Of kDestroy: the mailbox must not have changed since.
   std::optional<EntryKeep> keep{};
   std::optional<EntryGrants> grants{};
-  bool destroys() const { return action >= MailboxChange::Action::kDestroy; }
+  bool destroys() const {
+    return action == MailboxChange::Action::kDestroy || action == MailboxChange::Action::kDestroyWithMail;
+  }
   void Write(base::Encoder& out) const;
   bool Read(base::Decoder& in);
 };

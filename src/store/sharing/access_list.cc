@@ -18,6 +18,25 @@ std::vector<Grant> OwnGrantsOf(const AccessList& list, std::uint32_t uid_validit
   return own;
 }
 
+// The list does not know the owner's domain, so every user counts as one whom kAnyone covers.
+bool Reads(const AccessList& list, std::string_view user, std::uint32_t uid_validity) {
+  return HasAll(list.RightsOfColleague(user, uid_validity), right::kRead);
+}
+
+bool IsKeptExclusion(const Grant& grant) {
+  return grant.uid_validity == kDeletedMailboxes && !HasAll(grant.rights, right::kRead);
+}
+
+// Returns the grant that leaves the user of `limit` no other rights on the mailbox than those of `limit`.
+Grant LimitedBy(const AccessList& list, const Grant& limit, std::uint32_t uid_validity) {
+  return {limit.user, uid_validity, list.RightsOf(limit.user, uid_validity) & limit.rights};
+}
+
+void EraseSame(const Grant& grant, std::vector<Grant>* grants) {
+  std::erase_if(*grants,
+                [&](const Grant& old) { return old.uid_validity == grant.uid_validity && old.user == grant.user; });
+}
+
 }  // namespace
 
 // A grant to "@domain" on all mailboxes stands for that of each user there who has none.
@@ -66,16 +85,43 @@ std::vector<Grant> AccessList::GrantsOn(std::uint32_t uid_validity) const {
   return effective;
 }
 
+bool AccessList::MayStandInBelow(std::uint32_t parent, std::uint32_t uid_validity) const {
+  return std::ranges::none_of(grants, [&](const Grant& grant) {
+    if (IsKeptExclusion(grant)) return Reads(*this, grant.user, uid_validity);
+    const bool may_differ =
+        grant.uid_validity != kAllMailboxes && (grant.uid_validity == parent || grant.uid_validity == uid_validity);
+    return may_differ && Reads(*this, grant.user, uid_validity) && !Reads(*this, grant.user, parent);
+  });
+}
+
+std::vector<Grant> AccessList::FindGrantsToHide(std::uint32_t parent, std::uint32_t child) const {
+  const std::vector<Grant> decided = OwnGrantsOf(*this, child);
+  std::vector<Grant> hiding;
+  for (const Grant& grant : OwnGrantsOf(*this, parent)) {
+    const auto covers_user = [&grant](const Grant& own) {
+      return own.user == grant.user || (own.user == kAnyone && own.rights != 0);
+    };
+    if (HasAll(grant.rights, right::kRead) || std::ranges::any_of(decided, covers_user)) continue;
+    if (grant.rights == 0 || !HasAll(grant.rights, RightsOf(grant.user, child)))
+      hiding.push_back(LimitedBy(*this, grant, child));
+  }
+  return hiding;
+}
+
 void AccessList::Revoke(std::string_view user) {
   const AccessList before = *this;
   std::erase_if(grants, [&](const Grant& grant) { return grant.user == user && !OutlivesRevocation(before, grant); });
 }
 
 base::Result<> AccessList::Set(const Grant& grant) {
-  std::erase_if(grants,
-                [&](const Grant& old) { return old.uid_validity == grant.uid_validity && old.user == grant.user; });
-  // A grant without rights is needed only to override another one.
+  EraseSame(grant, &grants);
   if (grant.rights == 0 && RightsOf(grant.user, kAllMailboxes) == 0 && !IsExceptionToAnyone(grant)) return {};
+  return Put(grant);
+}
+
+base::Result<> AccessList::Put(const Grant& grant) {
+  if (std::ranges::find(grants, grant) != grants.end()) return {};
+  EraseSame(grant, &grants);
   if (grants.size() >= kGrantsMax) {
     return base::Error(base::Errc::kLimit, "the mailboxes of an account may have at most " +
                                                std::to_string(kGrantsMax) + " ACL entries in all; remove some first");
@@ -90,33 +136,41 @@ base::Result<> AccessList::Inherit(std::uint32_t parent, std::uint32_t child) {
 }
 
 base::Result<> AccessList::HideLike(std::uint32_t parent, std::uint32_t child) {
-  const std::vector<Grant> decided = OwnGrantsOf(*this, child);
-  for (const Grant& grant : OwnGrantsOf(*this, parent)) {
-    const auto covers_user = [&grant](const Grant& own) {
-      return own.user == grant.user || (own.user == kAnyone && own.rights != 0);
-    };
-    if (HasAll(grant.rights, right::kRead) || std::ranges::any_of(decided, covers_user)) continue;
-    const Rights so_far = RightsOf(grant.user, child);
-    if (grant.rights == 0 || !HasAll(grant.rights, so_far))
-      RETURN_IF_ERROR(Set({grant.user, child, so_far & grant.rights}));
+  for (const Grant& grant : FindGrantsToHide(parent, child)) RETURN_IF_ERROR(Put(grant));
+  return {};
+}
+
+base::Result<> AccessList::KeepExclusions(std::uint32_t parent, std::uint32_t uid_validity) {
+  std::vector<Grant> exclusions;
+  for (const Grant& grant : grants) {
+    const bool may_differ =
+        grant.uid_validity != kAllMailboxes && (grant.uid_validity == parent || grant.uid_validity == uid_validity);
+    if (!may_differ || Reads(*this, grant.user, uid_validity)) continue;
+    if (grant.rights == 0 || Reads(*this, grant.user, parent) || Reads(*this, grant.user, kAllMailboxes))
+      exclusions.push_back({grant.user, uid_validity, RightsOf(grant.user, uid_validity)});
+  }
+  for (const Grant& exclusion : exclusions) RETURN_IF_ERROR(Put(LimitedBy(*this, exclusion, kDeletedMailboxes)));
+  return {};
+}
+
+base::Result<> AccessList::ApplyKeptExclusions(std::uint32_t uid_validity) {
+  for (const Grant& kept : OwnGrantsOf(*this, kDeletedMailboxes)) {
+    if (IsKeptExclusion(kept)) RETURN_IF_ERROR(Set(LimitedBy(*this, kept, uid_validity)));
   }
   return {};
 }
 
-base::Result<> AccessList::KeepRestrictions(std::uint32_t uid_validity) {
-  const std::vector<Grant> before = grants;
-  for (const Grant& grant : before) {
-    const Rights so_far = RightsOf(grant.user, kDeletedMailboxes);
-    if (grant.uid_validity == uid_validity && (grant.rights == 0 || !HasAll(grant.rights, so_far))) {
-      RETURN_IF_ERROR(Set({grant.user, kDeletedMailboxes, so_far & grant.rights}));
-    }
+base::Result<> AccessList::KeepRestrictions(std::uint32_t parent, std::uint32_t uid_validity) {
+  for (const Grant& grant : OwnGrantsOf(*this, uid_validity)) {
+    if (!HasAll(grant.rights, RightsOf(grant.user, kDeletedMailboxes)))
+      RETURN_IF_ERROR(Put(LimitedBy(*this, grant, kDeletedMailboxes)));
   }
-  return {};
+  return KeepExclusions(parent, uid_validity);
 }
 
 base::Result<> AccessList::ApplyKeptRestrictions(std::uint32_t uid_validity) {
   for (const Grant& kept : OwnGrantsOf(*this, kDeletedMailboxes))
-    RETURN_IF_ERROR(Set({kept.user, uid_validity, RightsOf(kept.user, uid_validity) & kept.rights}));
+    RETURN_IF_ERROR(Set(LimitedBy(*this, kept, uid_validity)));
   return {};
 }
 

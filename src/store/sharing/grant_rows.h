@@ -16,11 +16,13 @@
 
 namespace store {
 
-// These two are called before the entry changes the tree, and do nothing for an entry without `grants`.
-// The new mailbox and its new parents inherit from the nearest mailbox above them.
+// Both overloads are called before the entry changes the tree, and do nothing for an entry without `grants`.
+// The new mailbox and its new parents inherit from the nearest mailbox above them. If they are `restricted`, they are
+// also hidden as by AccessList::ApplyKeptExclusions().
 base::Result<> InheritGrants(Changeset& changes, replog::PartitionId partition, NameTree& tree,
-                             const CreateMailboxEntry& entry);
+                             const CreateMailboxEntry& entry, bool restricted);
 // New parents inherit too. Mailboxes that come below a hidden one are hidden as well, and otherwise keep their grants.
+// The names that are left are noted as by AccessList::KeepExclusions().
 base::Result<> InheritGrants(Changeset& changes, replog::PartitionId partition, NameTree& tree,
                              const RenameMailboxEntry& entry);
 

@@ -30,6 +30,9 @@ class InheritedGrants : public testing::Test {
   MailStore& store() { return node_.store(); }
   Mailbox Find(std::string name) { return node_.Do(store().FindMailbox(ann_, std::move(name))); }
   void Create(std::string name) { node_.Do(store().CreateMailbox(ann_, std::move(name))); }
+  void CreateByRule(std::string name) {
+    node_.Do(store().shared()->Change(ann_, "", {.action = Action::kCreateRestricted, .name = std::move(name)}));
+  }
   void Rename(std::string from, std::string to) {
     node_.Do(store().RenameMailbox(ann_, std::move(from), std::move(to)));
   }
@@ -74,7 +77,8 @@ TEST_F(InheritedGrants, EachCallOfTheStoreGivesThemToTheMailboxAndItsNewParents)
     node_.Do(store().shared()->Change(ann_, "", {.action = Action::kCreate, .name = parent + "/d"}));
     node_.Do(store().CreateSpecialMailbox(ann_, parent + "/e", SpecialUse::kSnoozed));
     Rename("INBOX", parent + "/f");
-    for (const char* const name : {"/a", "/a/b", "/c", "/d", "/e", "/f"})
+    CreateByRule(parent + "/g/h");
+    for (const char* const name : {"/a", "/a/b", "/c", "/d", "/e", "/f", "/g", "/g/h"})
       EXPECT_EQ(ReadersOf(parent + name), readers) << parent << name;
     node_.Do(store().DeleteMailbox(ann_, parent + "/e"));
   }
@@ -117,48 +121,75 @@ TEST_F(InheritedGrants, ANewNameBelowTheSameParentChangesNothing) {
   EXPECT_EQ(ReadersOf("Top/Still open"), "bc");
 }
 
-TEST_F(InheritedGrants, TheNameThatAHiddenMailboxLeavesStaysHidden) {
+TEST_F(InheritedGrants, ARuleCreatesOpenMailboxesUntilAHiddenOneLeavesItsName) {
+  Create("Open");
+  Rename("Open", "Still open");
+  Delete("Still open");
+  CreateByRule("News");
+  EXPECT_EQ(ReadersOf("News"), "bc");
   Rename("Private", "People");
-  Create("Private/Pay");
+  CreateByRule("Private/Pay");
   EXPECT_EQ(ReadersOf("Private"), "c");
   EXPECT_EQ(ReadersOf("Private/Pay"), "c");
-  Delete("Private");  // The name stays as a parent.
-  Create("Private/New");
-  EXPECT_EQ(ReadersOf("Private/New"), "c");
-  node_.Do(store().shared()->Change(ann_, "", {.name = "People", .mailbox = Find("People").id, .new_name = "Staff"}));
-  Delete("Staff");
-  Create("Other");
-  EXPECT_EQ(ReadersOf("Other"), "bc");
-  Rename("Other", "People/Other");
-  EXPECT_EQ(ReadersOf("People"), "c");
+  Create("By hand");
+  EXPECT_EQ(ReadersOf("By hand"), "bc");
 }
 
-TEST_F(InheritedGrants, AVacatedNameDoesNotInheritWhatItsMailboxLacked) {
-  Create("Secret");
-  Rename("Secret", "Team/Secret");
-  Rename("Team/Secret", "Elsewhere");
-  Create("Team/Secret");
-  EXPECT_EQ(ReadersOf("Team/Secret"), "bc");
+TEST_F(InheritedGrants, ARuleRecreatesADeletedMailboxHiddenAndWithItsUse) {
+  AddGrant("cyd", "Junk", 0);
+  Delete("Junk");
+  CreateByRule("Junk");
+  EXPECT_EQ(ReadersOf("Junk"), "b");
+  EXPECT_EQ(Find("Junk").use, SpecialUse::kJunk);
 }
 
-TEST_F(InheritedGrants, AVacatedNameBelowAnOpenMailboxHidesOnlyItself) {
+TEST_F(InheritedGrants, ARuleRecreatesAHiddenMailboxHiddenAfterItsParentWasRenamed) {
   Create("Top/Pay");
-  AddGrant("bob", "Top/Pay", 0);
-  Rename("Top", "Moved");
-  Create("Top/Pay");
-  EXPECT_EQ(ReadersOf("Top"), "bc");
-  EXPECT_EQ(ReadersOf("Top/Pay"), "c");
+  AddGrant("cyd", "Top/Pay", 0);
+  node_.Do(store().shared()->Change(ann_, "", {.name = "Top", .mailbox = Find("Top").id, .new_name = "Moved"}));
+  CreateByRule("Top/Pay");
+  EXPECT_EQ(ReadersOf("Top/Pay"), "b");
 }
 
-TEST_F(InheritedGrants, ANameIsOpenAgainOnceAnOpenMailboxHasLeftIt) {
-  Delete("Private");
-  Create("Private");
-  EXPECT_EQ(ReadersOf("Private"), "c");
-  node_.Do(store().shared()->ChangeRights(ann_, "", "Private",
-                                          {.user = "bob", .change = FlagsChange::kReplace, .rights = kReads}));
-  Delete("Private");
-  Create("Private");
-  EXPECT_EQ(ReadersOf("Private"), "bc");
+TEST_F(InheritedGrants, ARecreatedMailboxDoesNotInheritWhatItLacked) {
+  for (const bool is_deleted : {false, true}) {
+    const std::string name = is_deleted ? "Team/Deleted" : "Team/Renamed";
+    StoreGrants({{"bob", kAllMailboxes, kReads}});
+    Create(name);
+    AddGrant("dan", "Team", kReads);
+    is_deleted ? Delete(name) : Rename(name, "Elsewhere");
+    CreateByRule(name);
+    EXPECT_EQ(ReadersOf(name), "b") << name;
+  }
+}
+
+TEST_F(InheritedGrants, AMailboxThatWasOnlyReadOnlyRestrictsNoRule) {
+  Create("Old");
+  StoreGrants({{"bob", kAllMailboxes, right::kAll}, {"bob", Find("Old").uid_validity, kReads}});
+  Delete("Old");
+  CreateByRule("News");
+  EXPECT_EQ(ReadGrants().RightsOf("bob", Find("News").uid_validity), right::kAll);
+}
+
+TEST_F(InheritedGrants, AHiddenNameIsRefusedLikeAPlaceWithoutTheRightToCreate) {
+  Create("Mine");
+  Create("Bare/Hidden");
+  Delete("Bare");
+  StoreGrants({{"bob", kAllMailboxes, right::kAll},
+               {"bob", Find("Private").uid_validity, 0},
+               {"bob", Find("Bare/Hidden").uid_validity, 0},
+               {"bob", Find("Team").uid_validity, kReads}});
+  SharedMail* const shared = store().shared();
+  const base::Error denied = node_.Run(shared->Create(ann_, "bob", "Team/New")).error();
+  EXPECT_EQ(denied.code(), base::Errc::kDenied);
+  for (const base::Result<>& refused :
+       {node_.Run(shared->Create(ann_, "bob", "Private")), node_.Run(shared->Rename(ann_, "bob", "Mine", "Private")),
+        node_.Run(shared->Rename(ann_, "bob", "Mine", "Bare")),
+        node_.Run(shared->Change(ann_, "bob", {.action = Action::kCreate, .name = "Private"}))}) {
+    ASSERT_FALSE(refused);
+    EXPECT_EQ(refused.error().message(), denied.message());
+  }
+  EXPECT_EQ(node_.Run(shared->Create(ann_, "bob", "Team")).error().code(), base::Errc::kExists);
 }
 
 TEST_F(InheritedGrants, FollowTheUidValidityThatAnImportSets) {
@@ -198,6 +229,27 @@ TEST_F(InheritedGrants, TheEntriesOfOlderReleasesLeaveTheListAlone) {
   EXPECT_EQ(ReadersOf("Private/a"), "bc");
   EXPECT_EQ(ReadersOf("Private/b"), "bcd");
   EXPECT_TRUE(ReadGrants() == before);
+}
+
+TEST(AccessListOfMissing, AMailboxStandsInOnlyIfNoneOfItsReadersIsKeptOut) {
+  constexpr Rights kReads = right::kLookup | right::kRead;
+  constexpr std::uint32_t kInboxId = 1;
+  constexpr std::uint32_t kParent = 2;
+  const Grant bob{"bob", kAllMailboxes, kReads};
+  const struct {
+    const char* label;
+    std::vector<Grant> grants;
+    bool may_stand_in;
+  } rows[] = {{"nothing is hidden", {bob}, true},
+              {"another mailbox is hidden", {bob, {"bob", 3, 0}}, true},
+              {"the parent has a further reader", {bob, {"cyd", kParent, kReads}}, true},
+              {"both are hidden", {bob, {"bob", kParent, 0}, {"bob", kInboxId, 0}}, true},
+              {"the parent is hidden", {bob, {"bob", kParent, 0}}, false},
+              {"a hidden one has gone", {bob, {"bob", kDeletedMailboxes, 0}}, false},
+              {"only the INBOX is shared", {{"bob", kInboxId, kReads}}, false},
+              {"an exception to anyone", {{"anyone", kAllMailboxes, kReads}, {"bob", kParent, 0}}, false}};
+  for (const auto& row : rows)
+    EXPECT_EQ(AccessList{.grants = row.grants}.MayStandInBelow(kParent, kInboxId), row.may_stand_in) << row.label;
 }
 
 TEST(AccessListOfRecreated, NobodyGetsMoreThanOnAllMailboxesOrOnADeletedOne) {

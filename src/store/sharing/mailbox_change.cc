@@ -7,7 +7,7 @@
 #include "store/names.h"
 #include "store/sharing/reserved_names.h"
 #include "store/sharing/shared_mail.h"
-#include "store/sharing/vacated_names.h"
+#include "store/special_use.h"
 
 namespace store {
 
@@ -15,10 +15,11 @@ SharedMail::Answer<> SharedMail::Change(AccountId account, std::string user, Mai
   using Action = MailboxChange::Action;
   const std::uint32_t name_bytes_max = engine_->options().mailbox_name_bytes_max;
   ASSIGN_OR_CO_RETURN(change.name, CanonicalMailboxName(change.name, name_bytes_max));
-  if (change.action == Action::kCreate && change.use == SpecialUse::kNone) change.use.reset();
+  const bool creates = change.action == Action::kCreate || change.action == Action::kCreateRestricted;
+  if (creates && change.use == SpecialUse::kNone) change.use.reset();
   if (!user.empty() && (change.use || change.is_subscribed))
     co_return base::Error(base::Errc::kDenied, "only its owner can change the special use of a mailbox");
-  if (change.action == Action::kCreate) {
+  if (creates) {
     CO_RETURN_IF_ERROR(CheckIsNotReserved(change.name));
     CO_RETURN_IF_ERROR(co_await RequireToCreate(account, std::move(user), change.name));
     co_return co_await ProposeChange(account, std::move(change));
@@ -37,7 +38,6 @@ SharedMail::Answer<> SharedMail::Change(AccountId account, std::string user, Mai
   CO_RETURN_IF_ERROR(co_await CheckRenameIsNotReserved(store_, account, change.name, change.new_name));
   if (!user.empty())
     CO_RETURN_IF_ERROR(co_await RequireToRename(account, std::move(user), change.name, change.new_name));
-  CO_RETURN_IF_ERROR(co_await RecordVacatedNames(store_, account, change.name, Vacating::kByRename));
   co_return co_await ProposeChange(account, std::move(change));
 }
 
@@ -72,8 +72,16 @@ SharedMail::Answer<> SharedMail::ProposeChange(AccountId account, MailboxChange 
     entry.keep = engine_->KeepOfNow(PartitionOf(account));
     if (!entry.keep.has_value()) entry.keep = co_await engine_->KeepIfHeld(account);
   } else {
-    const std::string& new_name = change.action == Action::kCreate ? change.name : change.new_name;
+    const std::string& new_name = change.action == Action::kUpdate ? change.new_name : change.name;
     ASSIGN_OR_CO_RETURN(entry.grants, co_await engine_->GrantsForName(account, new_name));
+  }
+  if (change.action == Action::kCreateRestricted) {
+    // Only an entry with grants has a version at which older programs stop, and without grants nothing is restricted.
+    if (!entry.grants.has_value()) {
+      co_return co_await (change.use.has_value() ? store_->CreateSpecialMailbox(account, change.name, *change.use)
+                                                 : store_->CreateMailbox(account, change.name));
+    }
+    if (!entry.use.has_value() && options.special_mailboxes) entry.use = UseOfNewName(change.name);
   }
   CO_RETURN_IF_ERROR(co_await engine_->Propose(PartitionOf(account), EntryType::kChangeMailbox, entry));
   co_return base::Result<>();

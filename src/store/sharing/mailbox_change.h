@@ -14,8 +14,16 @@ namespace store {
 
 struct MailboxChange {
   // In the log and between nodes: never renumber.
-  enum class Action : std::uint8_t { kCreate, kUpdate, kDestroy, kDestroyWithMail };
-  friend constexpr Action LastOf(Action /*any*/) { return Action::kDestroyWithMail; }
+  enum class Action : std::uint8_t {
+    kCreate,
+    kUpdate,
+    kDestroy,
+    kDestroyWithMail,
+    // As MailStore::CreateMailbox(), or with `use` as CreateSpecialMailbox(), for a rule or a delivery. The name may be
+    // one that a hidden mailbox has left, so AccessList::ApplyKeptExclusions() is applied. Needs cluster version 7.
+    kCreateRestricted,
+  };
+  friend constexpr Action LastOf(Action /*any*/) { return Action::kCreateRestricted; }
 
   Action action = Action::kUpdate;
   std::string name{};

@@ -14,12 +14,10 @@
 #include "store/sharing/shared_mail.h"
 #include "store/sharing/user_access.h"
 #include "store/sharing/user_view.h"
-#include "store/sharing/vacated_names.h"
 
 namespace store {
 namespace {
 
-constexpr int kEditAttemptsMax = 16;
 constexpr std::chrono::seconds kAccountWait{30};
 
 const Mailbox* FindExisting(const std::vector<Mailbox>& mailboxes, std::string_view name) {
@@ -36,10 +34,16 @@ std::uint32_t ParentOf(const std::vector<Mailbox>& mailboxes, std::string_view n
   return nearest;
 }
 
-// The same error whether or not the parent exists, since the user may not know that.
-base::Result<> CheckMayCreate(const UserAccess& access, std::uint32_t parent) {
-  if (HasAll(access.On(parent), right::kCreate)) return {};
+base::Error MayNotCreate() {
   return base::Error(base::Errc::kDenied, "you do not have the right to create a mailbox there");
+}
+
+// The error is the same whether the parent is missing or hidden, or the name is taken by a hidden mailbox.
+base::Result<> CheckMayCreate(const UserAccess& access, const std::vector<Mailbox>& lineage, std::string_view name) {
+  const Mailbox* const taken = FindExisting(lineage, name);
+  const bool is_hidden = taken != nullptr && !CheckRights(access.On(taken->uid_validity), 0);
+  if (is_hidden || !HasAll(access.On(ParentOf(lineage, name)), right::kCreate)) return MayNotCreate();
+  return {};
 }
 
 SharedMailbox NameOnly(const Mailbox& mailbox, Rights rights) {
@@ -120,6 +124,12 @@ async::Task<base::Result<std::vector<Mailbox>>> FindLineage(MailStore* store, Ac
     if (found.has_value() && found->exists) lineage.push_back(*std::move(found));
   }
   co_return lineage;
+}
+
+base::Result<bool> QueryIsInTree(const ReadView& view, AccountId account, const std::string& name) {
+  const auto row = view.GetRow<NameRow>(RowKey(PartitionOf(account), RowKind::kName).U32(NumberOf(account)).Text(name));
+  if (!row.has_value() && row.error().code() != base::Errc::kNotFound) return base::Error(row.error());
+  return row.has_value() && row->in_tree();
 }
 
 bool MayDeleteEveryMailbox(const UserAccess& access) {
@@ -208,7 +218,7 @@ SharedMail::Answer<> SharedMail::RequireToCreate(AccountId account, std::string 
   ASSIGN_OR_CO_RETURN(const UserAccess access, co_await ReadAccess(account, std::move(user)));
   ASSIGN_OR_CO_RETURN(name, CanonicalMailboxName(name, engine_->options().mailbox_name_bytes_max));
   ASSIGN_OR_CO_RETURN(const std::vector<Mailbox> lineage, co_await FindLineage(store_, account, name));
-  co_return CheckMayCreate(access, ParentOf(lineage, name));
+  co_return CheckMayCreate(access, lineage, name);
 }
 
 SharedMail::Answer<> SharedMail::Delete(AccountId account, std::string user, std::string name) {
@@ -227,9 +237,10 @@ SharedMail::Answer<> SharedMail::DeleteBy(Answer<> act, AccountId account, std::
   }
   if (!exists) co_return co_await std::move(act);
   const std::uint32_t gone = doomed->uid_validity;
-  CO_RETURN_IF_ERROR(
-      co_await EditAccessList(account, [gone](AccessList& edited) { return edited.KeepRestrictions(gone); }));
-  CO_RETURN_IF_ERROR(co_await RecordVacatedNames(store_, account, doomed->name, Vacating::kByDeletion));
+  ASSIGN_OR_CO_RETURN(const std::vector<Mailbox> lineage, co_await FindLineage(store_, account, doomed->name));
+  const std::uint32_t parent = ParentOf(lineage, doomed->name);
+  CO_RETURN_IF_ERROR(co_await EditAccessList(
+      account, [parent, gone](AccessList& edited) { return edited.KeepRestrictions(parent, gone); }));
   CO_RETURN_IF_ERROR(co_await std::move(act));
   // Grants that are left behind do no harm: no other mailbox gets this UIDVALIDITY.
   base::Ignore(co_await EditAccessList(account, [gone](AccessList& edited) {
@@ -257,11 +268,19 @@ SharedMail::Answer<> SharedMail::RequireToRename(AccountId account, std::string 
   mailboxes.insert(mailboxes.end(), above_target.begin(), above_target.end());
   const Mailbox* const renamed = FindExisting(mailboxes, from);
   CO_RETURN_IF_ERROR(CheckRights(renamed == nullptr ? 0 : access.On(renamed->uid_validity), right::kDeleteMailbox));
-  CO_RETURN_IF_ERROR(CheckMayCreate(access, ParentOf(mailboxes, to)));
+  CO_RETURN_IF_ERROR(CheckMayCreate(access, above_target, to));
   const bool takes_others_along = std::ranges::any_of(mailboxes, [&](const Mailbox& mailbox) {
     return mailbox.exists && IsBelow(mailbox.name, from) &&
            !HasAll(access.On(mailbox.uid_validity), right::kDeleteMailbox);
   });
+  if (FindExisting(above_target, to) == nullptr) {
+    // The store refuses a name that is only a parent as existing, though all mailboxes below it may be hidden.
+    ASSIGN_OR_CO_RETURN(const bool is_parent,
+                        co_await engine_->Read(PartitionOf(account), [account, to](const ReadView& view) {
+                          return QueryIsInTree(view, account, to);
+                        }));
+    if (is_parent) co_return MayNotCreate();
+  }
   // To rename the INBOX would move all its mail.
   if (takes_others_along || from == kInbox)
     co_return base::Error(base::Errc::kDenied, "only its owner can rename this mailbox");
@@ -295,22 +314,13 @@ SharedMail::Answer<UserAccess> SharedMail::ReadAccess(AccountId account, std::st
 }
 
 SharedMail::Answer<> SharedMail::EditAccessList(AccountId account, AccessListEdit edit) {
-  const std::string name(AccessList::kName);
   const RecordEdit<AccessList> edit_record = [&edit](std::optional<AccessList>& record) -> base::Result<> {
     if (!record.has_value()) record.emplace();
     RETURN_IF_ERROR(edit(*record));
     if (*record == AccessList()) record.reset();
     return {};
   };
-  for (int attempt = 0; attempt < kEditAttemptsMax; ++attempt) {
-    ASSIGN_OR_CO_RETURN(const auto stored, co_await store_->GetValue(account, name));
-    ASSIGN_OR_CO_RETURN(auto change, EditValue<AccessList>(name, stored, edit_record));
-    if (!change.has_value()) co_return base::Result<>();
-    auto changed = co_await store_->ChangeValues(account, store_->NewValueBatch({*std::move(change)}));
-    if (changed.has_value()) co_return base::Result<>();
-    if (changed.error().code() != base::Errc::kExists) co_return std::move(changed).error();
-  }
-  co_return base::Error(base::Errc::kBusy, "others keep changing the rights of this account; try again");
+  co_return co_await UpdateValue<AccessList>(store_, account, std::string(AccessList::kName), edit_record);
 }
 
 }  // namespace store

@@ -1,0 +1,50 @@
+#include <optional>
+#include <set>
+#include <string>
+
+#include "accounts/lifecycle/detached.h"
+#include "accounts/rights/open_subfolders.h"
+#include "gateway/sharing.h"
+#include "record_migrations/steps.h"
+
+namespace record_migrations {
+namespace {
+
+using store::AccessList;
+
+// Each folder with own grants may have had another name, or a subfolder that lacked those grants.
+base::Result<> KeepAllExclusions(std::optional<AccessList>& list) {
+  if (!list) return {};
+  std::set<std::uint32_t> folders;
+  for (const store::Grant& grant : list->grants) {
+    const bool is_on_folder =
+        grant.uid_validity != store::kAllMailboxes && grant.uid_validity != store::kDeletedMailboxes;
+    if (is_on_folder && !grant.IsOnCollection()) folders.insert(grant.uid_validity);
+  }
+  for (const std::uint32_t folder : folders) {
+    RETURN_IF_ERROR(list->KeepExclusions(store::kAllMailboxes, folder));
+    RETURN_IF_ERROR(list->KeepExclusions(folder, store::kAllMailboxes));
+  }
+  return {};
+}
+
+}  // namespace
+
+async::Task<base::Result<>> AssumeFormerFolderNames(const accounts::Site* site, store::AccountId account) {
+  // A removed account holds the grants that it has given and got.
+  ASSIGN_OR_CO_RETURN(const store::ValueListing detached,
+                      co_await site->mail->ListValues(account, accounts::DetachedNameOf<AccessList>("/")));
+  for (const store::AccountValue& value : detached.values) {
+    const base::Result<> kept =
+        co_await store::UpdateValue<AccessList>(site->mail, account, value.name, KeepAllExclusions);
+    // A full list does not fit at the undelete either, which then ends the user's rights.
+    if (!kept && kept.error().code() != base::Errc::kLimit) co_return kept;
+  }
+  const base::Result<> kept = co_await gateway::UpdateRecord<AccessList>(site->mail, account, {}, KeepAllExclusions);
+  if (kept || kept.error().code() != base::Errc::kLimit) co_return kept;
+  ASSIGN_OR_CO_RETURN(const AccessList list, co_await gateway::ReadAccessList(site->mail, account));
+  const std::set<std::string> users = accounts::FindExcludedUsers(list);
+  co_return users.empty() ? base::Result<>() : co_await accounts::EndSharingOfAllFolders(site, account, users);
+}
+
+}  // namespace record_migrations
