@@ -6,6 +6,7 @@
 
 #include "async/side_by_side.h"
 #include "mailboxes/emails/change_folder.h"
+#include "mailboxes/emails/state.h"
 #include "mailboxes/emails/view_testing.h"
 #include "store/emails/email_index.h"
 
@@ -128,6 +129,34 @@ TEST_F(AccountViewTest, OnlyAStateOfThisTypeAndUserIsUnderstood) {
   node_.Do(node_.store().RaiseIds(store::PartitionOf(account_)));
   const AccountView restored = Open(&ann_);
   EXPECT_FALSE(node_.Run(restored.EmailChanges(own, 10)));
+}
+
+TEST_F(AccountViewTest, ASharerCanNeitherReadNorForgeTheNumberInAState) {
+  Append(inbox_, 1);
+  Grant("INBOX", kLookupAndRead);
+  const std::string before = Open(&bob_).states().email;
+  Append(inbox_, 2);
+  const AccountView view = Open(&bob_);
+  const std::string& after = view.states().email;
+  EXPECT_FALSE(ParseState(after, std::nullopt));
+  EXPECT_NE(before.substr(0, 16), after.substr(0, 16));
+  EXPECT_TRUE(node_.Run(view.EmailChanges(before, 10)));
+  std::string forged = before;
+  forged.back() = forged.back() == '0' ? '1' : '0';
+  for (const std::string& state : {forged, before + "0", before.substr(2), Open(&ann_).states().email})
+    EXPECT_FALSE(node_.Run(view.EmailChanges(state, 10))) << state;
+}
+
+TEST(EncryptedStates, HaveTheSameLengthForAllNumbersAndOpenOnlyWithTheirKey) {
+  const StateKey key = StateKey::value_type{1};
+  const State::Progress largest{UINT64_MAX, UINT64_MAX, true};
+  for (const auto& progress : {std::optional<State::Progress>(), std::optional(largest)}) {
+    const std::string text = FormatState({UINT32_MAX, UINT32_MAX, UINT64_MAX, progress}, key);
+    EXPECT_EQ(text.size(),
+              FormatState({.progress = progress ? std::optional(State::Progress()) : progress}, key).size());
+    EXPECT_EQ(ParseState(text, key).value_or(State()).number, UINT64_MAX);
+    EXPECT_FALSE(ParseState(text, StateKey::value_type{2}));
+  }
 }
 
 TEST_F(AccountViewTest, OfTwoWritersWithOneStateOneWins) {

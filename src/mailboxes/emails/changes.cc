@@ -113,7 +113,8 @@ Presence PresenceOfThreadAt(const EmailEvent& event, const ChangeRange& range, c
 template <class Id>
 class ChangesPage {
  public:
-  ChangesPage(const ChangeRange& range, std::size_t changes_max) : range_(range), room_(changes_max) {}
+  ChangesPage(const ChangeRange& range, std::size_t changes_max, const StateKey& key)
+      : range_(range), room_(changes_max), key_(key) {}
 
   // Positions ascend. False: the page was full.
   bool Add(const Id& id, Presence presence, std::uint64_t position) {
@@ -129,7 +130,7 @@ class ChangesPage {
   // `end` is the state at the end of the range.
   ObjectChanges<Id> Finish(State end, const std::string& present, bool updates_all = false) && {
     if (changes_.has_more) end.progress = Progress{range_.from, range_.position, updates_all};
-    changes_.new_state = FormatState(end);
+    changes_.new_state = FormatState(end, key_);
     changes_.has_more = changes_.new_state != present;
     return std::move(changes_);
   }
@@ -137,6 +138,7 @@ class ChangesPage {
  private:
   ChangeRange range_;
   std::size_t room_;
+  StateKey key_;
   ObjectChanges<Id> changes_;
 };
 
@@ -187,7 +189,7 @@ FolderChanges FindFolderChanges(const VisibleFolders& folders, const FolderQuest
                                           : since.details != folders.StateAt(question.kind, range.from).details;
   std::vector<VisibleFolders::History> histories(folders.histories().begin(), folders.histories().end());
   std::ranges::sort(histories, {}, PositionOf);
-  ChangesPage<store::FolderId> page(range, question.changes_max);
+  ChangesPage<store::FolderId> page(range, question.changes_max, folders.state_key());
   bool has_only_counts = true;
   for (const VisibleFolders::History& history : histories) {
     if (PositionOf(history) <= range.position) continue;
@@ -214,7 +216,7 @@ Task<std::optional<ObjectChanges<store::EmailId>>> ChangeFinder::OfEmails(std::s
   if (!state) co_return std::nullopt;
   const ChangeRange range = RangeAfter(*state, folders_->LastNumberOf(StateKind::kEmail));
   const Viewer& viewer = folders_->viewer();
-  ChangesPage<store::EmailId> page(range, changes_max);
+  ChangesPage<store::EmailId> page(range, changes_max, folders_->state_key());
   co_await VisitEvents(emails_, range, [&](const EmailEvent& event) {
     return !IsReportedAt(event, range, viewer) ||
            page.Add(event.email->id, PresenceOf(*event.email, range, viewer), event.number);
@@ -227,7 +229,7 @@ Task<std::optional<ObjectChanges<store::ThreadId>>> ChangeFinder::OfThreads(std:
   const std::optional<State> state = folders_->Recognize(StateKind::kThread, since);
   if (!state) co_return std::nullopt;
   const ChangeRange range = RangeAfter(*state, folders_->LastNumberOf(StateKind::kThread));
-  ChangesPage<store::ThreadId> page(range, changes_max);
+  ChangesPage<store::ThreadId> page(range, changes_max, folders_->state_key());
   co_await VisitEvents(emails_, range, [&](const EmailEvent& event) {
     return page.Add(event.email->thread, PresenceOfThreadAt(event, range, *emails_, folders_->viewer()), event.number);
   });

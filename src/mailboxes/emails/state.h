@@ -1,6 +1,7 @@
 // State: what a state string says. docs/design/jmap.md, "States and changes"
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -27,8 +28,12 @@ struct State {
   std::optional<Progress> progress{};
 };
 
-std::string FormatState(const State& state);
+// A state's numbers count the changes in all folders of the account, so only its owner may read them. For other users
+// the text is encrypted with this key, and equal states still have equal texts.
+using StateKey = std::optional<std::array<std::uint8_t, 16>>;
+
+std::string FormatState(const State& state, const StateKey& key);
 // Nothing: FormatState() never gives this text.
-std::optional<State> ParseState(std::string_view text);
+std::optional<State> ParseState(std::string_view text, const StateKey& key);
 
 }  // namespace mailboxes

@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/crc32c.h"
 #include "gateway/sharing.h"
+#include "mail/digest.h"
 #include "mailboxes/emails/important_mark.h"
 #include "store/names.h"
 #include "store/sharing/user_view.h"
@@ -110,7 +111,7 @@ VisibleFolders::VisibleFolders(AccountSummary summary, const Actor& user, const 
   std::ranges::sort(by_id_);
   for (const History& history : histories_) Raise(StateKind::kMailboxList, history.changed);
   Raise(StateKind::kMailbox, std::max(LastNumberOf(StateKind::kMailboxList), LastNumberOf(StateKind::kEmail)));
-  const auto present = [this](StateKind kind) { return FormatState(StateAt(kind, LastNumberOf(kind))); };
+  const auto present = [this](StateKind kind) { return FormatState(StateAt(kind, LastNumberOf(kind)), state_key_); };
   states_ = {.mailbox = present(StateKind::kMailbox),
              .mailbox_list = present(StateKind::kMailboxList),
              .thread = present(StateKind::kThread),
@@ -135,6 +136,8 @@ void VisibleFolders::ShowAll() {
 
 void VisibleFolders::ShowShared(const store::UserAccess& access, const Subscriptions& subscriptions) {
   viewer_.seen_mark = store::UserView(access.user).seen_mark();
+  // The era is random, the same at every node, and never shown.
+  state_key_ = mail::DigestOf("state " + std::to_string(summary_.cursor.state.era) + viewer_.seen_mark);
   prefix_ = gateway::PrefixOfShared(summary_.address, access.list);
   store::Rights granted = 0;
   for (const store::LoggedFolder& logged : *summary_.folders) {
@@ -248,7 +251,7 @@ State VisibleFolders::StateAt(StateKind kind, std::uint64_t number) const {
 }
 
 std::optional<State> VisibleFolders::Recognize(StateKind kind, std::string_view text) const {
-  const std::optional<State> state = ParseState(text);
+  const std::optional<State> state = ParseState(text, state_key_);
   if (!state || state->number > LastNumberOf(kind) || state->scope != StateAt(kind, state->number).scope) return {};
   const std::uint64_t oldest = state->progress ? state->progress->from : state->number;
   const std::uint64_t folders_forgotten = viewer_.is_owner() ? summary_.folders_forgotten : 0;

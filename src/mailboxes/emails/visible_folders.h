@@ -72,6 +72,7 @@ class VisibleFolders {
   std::span<const History> histories() const { return histories_; }
 
   const AccountStates& states() const { return states_; }
+  const StateKey& state_key() const { return state_key_; }
   // The last change of that type that the user can see.
   std::uint64_t LastNumberOf(StateKind kind) const { return last_numbers_[static_cast<std::size_t>(kind)]; }
   State StateAt(StateKind kind, std::uint64_t number) const;
@@ -97,6 +98,7 @@ class VisibleFolders {
   std::vector<Position> by_id_;
   std::array<std::uint64_t, kStateKinds> last_numbers_{};
   std::uint64_t mail_forgotten_ = 0;
+  StateKey state_key_;
   AccountStates states_;
 };
 
