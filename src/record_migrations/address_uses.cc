@@ -31,8 +31,10 @@
 namespace record_migrations {
 namespace {
 
+using accounts::AccountPolicyRow;
 using accounts::MailingList;
 using accounts::Role;
+using accounts::Tombstone;
 using async::Task;
 using base::Result;
 
@@ -46,7 +48,7 @@ struct AddressSetting {
   Kind kind = Kind::kOwner;
   std::string holder;  // The list, or the account whose mail is copied.
   std::string address;
-  // The account whose mail is copied, or the removed account whose undelete would put it back into the list.
+  // The account whose mail is copied, or the account whose undelete or restore would put it back into the list.
   store::AccountId account{};
 
   friend auto operator<=>(const AddressSetting&, const AddressSetting&) = default;
@@ -76,17 +78,38 @@ void AddOwners(const std::string& key, const MailingList& list, store::AccountId
     uses->try_emplace({AddressSetting::Kind::kRunBy, holder, owner, removed});
 }
 
-// Returns the address that a removed account gets back, and an empty one for an account that is purged.
+// Returns the address that a removed or purged account gets back, and an empty one if it cannot come back.
 Task<Result<std::string>> FindOwnAddress(gateway::Client* mail, store::AccountId id) {
   const Result<store::Account> account = co_await mail->FindAccount(id);
-  if (accounts::IsNotFound(account)) co_return std::string();
+  if (accounts::IsNotFound(account)) {
+    const auto purged = accounts::FindRow<Tombstone>(mail->site_table(), accounts::KeyOf(id));
+    co_return purged ? accounts::AddressAfterDomainRename(mail->site_table(), purged->address) : std::string();
+  }
   CO_RETURN_IF_ERROR(account);
   const auto removal = accounts::FindRow<accounts::Removal>(mail->site_table(), accounts::KeyOf(id));
   if (removal) co_return accounts::AddressToReturnTo(mail->site_table(), *removal);
   co_return mail::IsRemovedAddress(account->address) ? std::string() : account->address;
 }
 
-// Settings that name a removed account or belong to one are included, because an undelete brings them back.
+using PoliciesByKey = std::vector<std::pair<std::string, AccountPolicyRow>>;
+
+Result<> AddSettingsOfPurged(const std::string& key, const Tombstone& purged, AuthorsOfUses* uses,
+                             PoliciesByKey* policies) {
+  const std::string prefix = accounts::DetachedNameOf<MailingList>({});
+  for (const auto& [name, bytes] : purged.rights) {
+    if (!name.starts_with(prefix)) continue;
+    ASSIGN_OR_RETURN(const auto taken, base::DecodeRecord<MailingList>(bytes));
+    AddOwners(name.substr(prefix.size()), taken.record, accounts::AccountOfKey(key), uses);
+  }
+  for (const auto& [kind, bytes] : purged.settings) {
+    if (kind != AccountPolicyRow::kName || purged.successor != store::AccountId()) continue;
+    ASSIGN_OR_RETURN(auto policy, base::DecodeRecord<AccountPolicyRow>(bytes));
+    policies->emplace_back(key, std::move(policy.record));
+  }
+  return {};
+}
+
+// The settings of removed and purged accounts are included, because an undelete or a restore brings them back.
 Task<Result<AuthorsOfUses>> ListAddressSettings(const accounts::Site* site) {
   gateway::Client* const mail = site->mail;
   AuthorsOfUses uses;
@@ -100,7 +123,9 @@ Task<Result<AuthorsOfUses>> ListAddressSettings(const accounts::Site* site) {
     CO_RETURN_IF_ERROR(detached);
     for (const auto& [key, taken] : *detached) AddOwners(key, taken, removed.account.id, &uses);
   }
-  ASSIGN_OR_CO_RETURN(const auto policies, co_await accounts::ListAllRows<accounts::AccountPolicyRow>(mail));
+  ASSIGN_OR_CO_RETURN(PoliciesByKey policies, co_await accounts::ListAllRows<AccountPolicyRow>(mail));
+  ASSIGN_OR_CO_RETURN(const auto tombstones, co_await accounts::ListAllRows<Tombstone>(mail));
+  for (const auto& [key, purged] : tombstones) CO_RETURN_IF_ERROR(AddSettingsOfPurged(key, purged, &uses, &policies));
   for (const auto& [key, row] : policies) {
     const accounts::PolicyEntry* const copy = row.own.Find(accounts::Setting::kSentCopy);
     if (copy == nullptr || copy->value == 0) continue;
@@ -235,6 +260,39 @@ void TakeOutOwner(const AddressSetting& use, MailingList* list) {
   if (use.kind == AddressSetting::Kind::kRunBy) std::erase(list->owners, use.address);
 }
 
+void TakeOutSentCopy(accounts::PolicyRow* row) {
+  std::erase_if(row->entries, [](const accounts::PolicyEntry& entry) {
+    return entry.setting == std::to_underlying(accounts::Setting::kSentCopy);
+  });
+}
+
+Result<> TakeOutOfTombstone(const AddressSetting& use, Tombstone* purged) {
+  const std::string name = accounts::DetachedNameOf<MailingList>(accounts::AliasKey(use.holder));
+  const auto right = std::ranges::find(purged->rights, name, &Tombstone::Records::value_type::first);
+  if (use.kind != AddressSetting::Kind::kSentCopy && right != purged->rights.end()) {
+    ASSIGN_OR_RETURN(auto taken, base::DecodeRecord<MailingList>(right->second));
+    TakeOutOwner(use, &taken.record);
+    right->second = base::EncodeRecord(taken.record, taken.unknown_fields);
+    // An empty record would tell the restore that the list is gone.
+    if (taken.record == MailingList()) purged->rights.erase(right);
+  }
+  for (auto& [kind, bytes] : purged->settings) {
+    if (use.kind != AddressSetting::Kind::kSentCopy || kind != AccountPolicyRow::kName) continue;
+    ASSIGN_OR_RETURN(auto policy, base::DecodeRecord<AccountPolicyRow>(bytes));
+    TakeOutSentCopy(&policy.record.own);
+    bytes = base::EncodeRecord(policy.record, policy.unknown_fields);
+  }
+  return {};
+}
+
+Task<Result<>> EndUseInTombstone(const accounts::Site* site, AddressSetting use) {
+  const std::string key = accounts::KeyOf(use.account);
+  ASSIGN_OR_CO_RETURN(std::optional<Tombstone> purged, co_await accounts::ReadRow<Tombstone>(site->mail, key));
+  if (!purged) co_return Result<>();
+  CO_RETURN_IF_ERROR(TakeOutOfTombstone(use, &*purged));
+  co_return co_await accounts::Commit(site, {accounts::PutRow(key, *purged)});
+}
+
 Task<Result<>> EndUseInList(const accounts::Site* site, AddressSetting use) {
   const std::string key = accounts::AliasKey(use.holder);
   ASSIGN_OR_CO_RETURN(std::optional<MailingList> list, co_await accounts::ReadRow<MailingList>(site->mail, key));
@@ -258,15 +316,17 @@ Task<Result<>> EndDetachedUse(const accounts::Site* site, AddressSetting use) {
 }
 
 Task<Result<>> EndUse(const accounts::Site* site, AddressSetting use) {
-  if (use.kind != AddressSetting::Kind::kSentCopy)
-    co_return co_await (use.account == store::AccountId() ? EndUseInList(site, use) : EndDetachedUse(site, use));
+  if (use.account == store::AccountId()) co_return co_await EndUseInList(site, std::move(use));
+  CO_RETURN_IF_ERROR(co_await EndUseInTombstone(site, use));
+  const Result<store::Account> account = co_await site->mail->FindAccount(use.account);
+  if (accounts::IsNotFound(account)) co_return Result<>();
+  CO_RETURN_IF_ERROR(account);
+  if (use.kind != AddressSetting::Kind::kSentCopy) co_return co_await EndDetachedUse(site, std::move(use));
   CO_RETURN_IF_ERROR(co_await site->mail->AwaitSiteRevision());
   const store::SiteTable& table = site->mail->site_table();
   accounts::PolicyChain chain = accounts::PolicyChain::Of(table, accounts::DomainOf(use.holder), use.account);
   for (const accounts::Setting setting : accounts::kTextSettings) chain.LoadText(table, setting);
-  std::erase_if(chain.account.entries, [](const accounts::PolicyEntry& entry) {
-    return entry.setting == std::to_underlying(accounts::Setting::kSentCopy);
-  });
+  TakeOutSentCopy(&chain.account);
   co_return co_await accounts::Commit(site, chain.ChangesToStore(table, accounts::PolicyLevel::kAccount));
 }
 

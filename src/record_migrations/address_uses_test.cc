@@ -8,6 +8,7 @@
 #include "accounts/audit_log.h"
 #include "accounts/lifecycle/detached.h"
 #include "accounts/lifecycle/removal.h"
+#include "accounts/lifecycle/tombstone.h"
 #include "accounts/policy.h"
 #include "accounts/role.h"
 #include "store/testing.h"
@@ -144,6 +145,44 @@ TEST_F(SettingsAcrossDomains, WhatAnUndeleteWouldBringBackGoesToo) {
   EXPECT_THAT(node_.Do(accounts::ListDetached<MailingList>(&site_, &removed)),
               testing::ElementsAre(testing::Pair("example.test/meant", MailingList{.owner = boss_}),
                                    testing::Pair("example.test/newsroom", MailingList{.targets = {boss_}})));
+}
+
+TEST_F(SettingsAcrossDomains, WhatTheRestoreOfAPurgedAccountWouldBringBackGoesToo) {
+  using accounts::MailingList;
+  using accounts::Tombstone;
+  MakeDomainAdministrator(id_, {"example.test"});
+  const store::AccountId sender(boss_id_.value() + 100);
+  const store::AccountId owner(boss_id_.value() + 101);
+  const auto right = [](const std::string& key, const MailingList& taken) {
+    return std::pair(accounts::DetachedNameOf<MailingList>(key), base::EncodeRecord(taken));
+  };
+  const auto policy = [](std::vector<accounts::PolicyEntry> entries) {
+    accounts::AccountPolicyRow row;
+    row.own.entries = std::move(entries);
+    return Tombstone::Records{{std::string(accounts::AccountPolicyRow::kName), base::EncodeRecord(row)}};
+  };
+  const accounts::PolicyEntry pop3{.setting = std::to_underlying(accounts::Setting::kPop3), .value = 1};
+  const accounts::PolicyEntry copy{.setting = std::to_underlying(accounts::Setting::kSentCopy), .value = owner.value()};
+  const std::string otto = "otto@b.test";
+  const Tombstone of_owner{
+      .address = otto,
+      .rights = {right("b.test/club", {.owners = {otto}}), right("example.test/news", {.owner = otto}),
+                 right("example.test/team", {.targets = {otto}, .owners = {otto}})}};
+  const Tombstone of_sender{.address = "pat@example.test", .settings = policy({pop3, copy})};
+  accounts::PolicyChain chain = accounts::PolicyChain::Of(mail_.site_table(), "example.test", id_);
+  chain.account.entries = {copy};
+  node_.Do(accounts::Commit(&site_, chain.ChangesToStore(mail_.site_table(), accounts::PolicyLevel::kAccount)));
+  node_.Do(accounts::Commit(&site_, {accounts::PutRow(accounts::KeyOf(owner), of_owner),
+                                     accounts::PutRow(accounts::KeyOf(sender), of_sender)}));
+  node_.Do(EndRefusedSettings(&site_));
+
+  const auto tombstone = [this](store::AccountId id) {
+    return node_.Do(accounts::ReadRow<Tombstone>(&mail_, accounts::KeyOf(id))).value_or(Tombstone());
+  };
+  EXPECT_THAT(tombstone(owner).rights, testing::ElementsAre(right("b.test/club", {.owners = {otto}}),
+                                                            right("example.test/team", {.targets = {otto}})));
+  EXPECT_EQ(tombstone(sender).settings, policy({pop3}));
+  EXPECT_FALSE(accounts::PolicyOf(mail_.site_table(), ann_, id_).IsOn(accounts::Setting::kSentCopy));
 }
 
 TEST_F(SettingsAcrossDomains, AWarningHasTheCommandUntilTheSettingIsBackOrTwoWeeksHavePassed) {
