@@ -146,7 +146,9 @@ std::string_view NameOf(MailingList::Moderation moderation) {
 // The List- fields must name somebody, and copies that are the list's own mail need a sender of ours.
 std::string BounceAddressOf(std::string_view address, const MailingList& list) {
   if (!list.has_list_fields || !list.owner.empty()) return list.owner;
-  return list.owners.empty() ? fmt::format("postmaster@{}", DomainOf(address)) : list.owners.front();
+  // Whoever manages the list can put any of its owners first, and must not send as another domain's user by that.
+  const auto owner = std::ranges::find(list.owners, DomainOf(address), [](auto& one) { return DomainOf(one); });
+  return owner == list.owners.end() ? fmt::format("postmaster@{}", DomainOf(address)) : *owner;
 }
 
 std::string NameSome(const std::vector<std::string>& addresses) {
