@@ -87,9 +87,9 @@ Task<Result<>> EndCalendarsHeld(GuidedStep* step) {
   for (const store::Account& owner : sharing) {
     const std::string& user = step->account().address;
     ASSIGN_OR_CO_RETURN(const auto held, co_await FindCollectionGrants(mail, owner.id, user, /*removes=*/false));
-    if (held.empty() || !step->MayTouch(owner.address)) continue;
+    if (held.empty()) continue;
     if (!step->is_dry_run()) CO_RETURN_IF_ERROR(co_await FindCollectionGrants(mail, owner.id, user, /*removes=*/true));
-    owners.push_back(owner.address);
+    if (step->MayName(owner.address)) owners.push_back(owner.address);
   }
   if (!owners.empty()) step->Report({"calendars_held", std::move(owners)});
   co_return Result<>();

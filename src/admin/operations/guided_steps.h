@@ -27,7 +27,7 @@ struct UserOffboard : GuidedStepRequest {
   std::optional<ScopedAddress> share_with = IfGiven(OptionalAddress({"share_with",
       "Let this colleague read all folders", "--share-with ADDRESS"}, kGetsRights));
   std::optional<ScopedAddress> forward_to = IfGiven(OptionalAddress({"forward_to",
-      "Forward new mail to this successor", "--forward-to ADDRESS"}, kGetsCopies));
+      "Forward new mail to this successor", "--forward-to ADDRESS"}, kReceivesMail));
   std::string reply = OptionalText(Secret({"reply", "Answer new mail with this text", "--reply TEXT"}), 8000);
   std::optional<ScopedAddress> meetings_to = IfGiven(OptionalAddress({"meetings_to",
       "Make this colleague the organizer of its meetings that have not ended", "--meetings-to ADDRESS"}, kSentAs));

@@ -41,15 +41,19 @@ Task<Result<GuidedStep>> GuidedStep::Begin(const AccountParts* parts, const Comm
   co_return GuidedStep(parts->site, table, std::move(account), request.caller(), request.dry_run);
 }
 
-bool GuidedStep::MayTouch(std::string_view address) {
-  if (viewer_.HasDomain(accounts::DomainOf(address))) return true;
-  Warn("this leaves out what concerns other domains; ask an administrator to repeat the step for those");
-  return false;
+bool GuidedStep::MayName(std::string_view address) const {
+  return address.empty() || viewer_.HasDomain(accounts::DomainOf(address));
 }
 
-std::vector<std::string> GuidedStep::Touchable(std::vector<std::string> addresses) {
-  std::erase_if(addresses, [this](const std::string& address) { return !MayTouch(address); });
+std::vector<std::string> GuidedStep::Nameable(std::vector<std::string> addresses) const {
+  std::erase_if(addresses, [this](const std::string& address) { return !MayName(address); });
   return addresses;
+}
+
+bool GuidedStep::MayWarnOf(std::string_view address) {
+  if (MayName(address)) return true;
+  Warn("this leaves out what concerns other domains; ask an administrator to repeat the step for those");
+  return false;
 }
 
 GuidedStep::Call GuidedStep::CallOf(const char* operation, json::object arguments) const {
@@ -76,19 +80,20 @@ Task<void> GuidedStep::Do(Action action, Call call) {
 }
 
 Task<void> GuidedStep::TakeAway(Action action, std::vector<Call> calls) {
-  if (action.items.empty() && calls.empty()) co_return;
-  if (is_dry_run_) co_return Report(action);
+  if (is_dry_run_) calls.clear();
+  bool is_reported = !action.items.empty();
   Result<> outcome;
   for (Call& call : calls) {
-    const bool is_quiet = call.is_quiet;
+    const bool is_named = MayName(StringIn(call.arguments, "address"));
+    const bool is_quiet = call.is_quiet || !is_named;
+    is_reported = is_reported || is_named;
     Result<json::object> result = co_await Ask(std::move(call));
-    if (result) {
-      if (!is_quiet) AddWarningsOf(*result);
-    } else if (outcome && !accounts::IsNotFound(result)) {
-      outcome = std::move(result).error();
-    }
+    if (result && !is_quiet) AddWarningsOf(*result);
+    if (result || !outcome || accounts::IsNotFound(result)) continue;
+    outcome = is_named ? std::move(result).error()
+                       : base::Error(result.error().code(), "it has failed in another domain; repeat the step");
   }
-  Report(action, outcome);
+  if (is_reported || !outcome) Report(action, outcome);
 }
 
 void GuidedStep::Report(const Action& action, const Result<>& outcome) {
@@ -109,7 +114,7 @@ void GuidedStep::AddWarningsOf(const json::object& result) {
 }
 
 Task<Result<>> GuidedStep::ReadBefore() {
-  // The role decides what is done, so the step must not begin without it.
+  // The role decides what is reported, so the step must not begin without it.
   ASSIGN_OR_CO_RETURN(const accounts::ActorRole actor, co_await accounts::FindActorRole(site_->mail, caller_.actor));
   viewer_ = actor.role;
   ASSIGN_OR_CO_RETURN(before_, co_await ReadOverview());

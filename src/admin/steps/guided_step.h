@@ -58,11 +58,13 @@ class GuidedStep {
   bool is_dry_run() const { return is_dry_run_; }
   bool has_failed() const { return has_failed_; }
 
-  // After ReadBefore(): whether the step may change the list, alias or other mailbox that has this address. That
-  // depends on the caller's domains. If it may not, the report warns that something is left out.
-  bool MayTouch(std::string_view address);
-  // Returns those of the addresses that it may touch.
-  std::vector<std::string> Touchable(std::vector<std::string> addresses);
+  // After ReadBefore(): whether the report may name the list, alias or other mailbox that has this address. The step
+  // also ends the account's memberships and rights in other domains, as its removal would, but does not name them.
+  bool MayName(std::string_view address) const;
+  // Returns those of the addresses that the report may name.
+  std::vector<std::string> Nameable(std::vector<std::string> addresses) const;
+  // As MayName(), for what somebody has to check. If the address is hidden, the report warns that something is missing.
+  bool MayWarnOf(std::string_view address);
 
   // A call whose "address" is the account's.
   Call CallOf(const char* operation, boost::json::object arguments = {}) const;
@@ -75,7 +77,8 @@ class GuidedStep {
 
   // Runs the call unless this is a preview, and reports the action with the call's warnings or its error.
   async::Task<void> Do(Action action, Call call);
-  // The same for calls that each take something away, which may be gone already. Without items it does nothing.
+  // The same for calls that each take something away, which may be gone already. A call whose "address" is hidden
+  // shows in the report only if it fails.
   async::Task<void> TakeAway(Action action, std::vector<Call> calls);
   // For what the step has done by other means.
   void Report(const Action& action, const base::Result<>& outcome = {});

@@ -12,6 +12,7 @@
 #include <fmt/ranges.h>
 
 #include "accounts/account_events.h"
+#include "accounts/actor_role.h"
 #include "accounts/aliases.h"
 #include "accounts/lifecycle/offboarding.h"
 #include "accounts/outbox.h"
@@ -47,7 +48,12 @@ Task<Result<std::string>> FindColleague(const AccountParts* parts, const GuidedS
   if (!given || given->text().empty()) co_return std::string();
   ASSIGN_OR_CO_RETURN(std::string address, co_await parts->users->NameOf(*std::move(given)));
   if (address == step->account().address) co_return Error(Errc::kInvalid, address + " is the one who leaves");
-  if (needs_account) CO_RETURN_IF_ERROR(co_await parts->users->FindAccount(address));
+  if (!needs_account) co_return address;
+  // The answer must not tell which accounts another domain has.
+  ASSIGN_OR_CO_RETURN(const auto actor, co_await accounts::FindActorRole(parts->mail(), step->caller().actor));
+  if (!actor.role.HasDomain(accounts::DomainOf(address)) && address != step->caller().actor)
+    co_return Error(Errc::kNotFound, address + " is no account of your domains");
+  CO_RETURN_IF_ERROR(co_await parts->users->FindAccount(address));
   co_return address;
 }
 
@@ -89,27 +95,27 @@ Task<Result<>> EndMemberships(const AccountParts* parts, GuidedStep* step) {
   const auto lacks_leaver = [&found](const std::string& address) { return !found.targets.contains(address); };
   std::vector<std::string> lists = NamesIn(*overview, "lists");
   std::erase_if(lists, lacks_leaver);
-  lists = step->Touchable(std::move(lists));
   std::vector<GuidedStep::Call> calls;
   for (const std::string& list : lists)
     calls.push_back({"list.remove", {{"address", list}, {"members", JsonTexts(found.targets.at(list))}}});
   for (const auto& [address, list] : found.owned) {
-    if (!step->MayTouch(address)) continue;
     std::vector<std::string> others = list.owners;
     std::erase(others, step->account().address);
-    if (others.empty())
+    if (others.empty() && step->MayName(address))
       step->Warn(
           fmt::format("{0} is left without an owner; `posthorn list add {0} --run-by ADDRESS` names one", address));
     calls.push_back({"list.add", {{"address", address}, {"owners", JsonTexts(others)}}});
     if (std::ranges::count(lists, address) == 0) lists.push_back(address);
   }
-  co_await step->TakeAway({"lists", lists}, std::exchange(calls, {}));
-  std::vector<std::string> aliases = step->Touchable(NamesIn(*overview, "shared_aliases"));
+  co_await step->TakeAway({"lists", step->Nameable(lists)}, std::exchange(calls, {}));
+  std::vector<std::string> aliases = NamesIn(*overview, "shared_aliases");
   std::erase_if(aliases, lacks_leaver);
   for (const std::string& alias : aliases)
     calls.push_back({"alias.remove", {{"address", alias}, {"targets", JsonTexts(found.targets.at(alias))}}});
-  co_await step->TakeAway({"aliases", aliases}, std::move(calls));
-  if (const auto in_files = step->Touchable(NamesIn(*overview, "configured_aliases")); !in_files.empty())
+  co_await step->TakeAway({"aliases", step->Nameable(aliases)}, std::move(calls));
+  std::vector<std::string> in_files = NamesIn(*overview, "configured_aliases");
+  std::erase_if(in_files, [step](const std::string& alias) { return !step->MayWarnOf(alias); });
+  if (!in_files.empty())
     step->Warn(
         fmt::format("alias files lead to this account, and no command changes them: {}", fmt::join(in_files, ", ")));
   co_return Result<>();
@@ -120,23 +126,23 @@ Task<Result<>> EndRightsHeld(GuidedStep* step) {
   ASSIGN_OR_CO_RETURN(const json::object now, co_await step->ReadOverviewAgain());
   const std::string& leaver = step->account().address;
   const std::vector<std::string> lists = NamesIn(now, "lists");
-  std::vector<std::string> owners = step->Touchable(NamesIn(step->before(), "reaches", "owner"));
+  std::vector<std::string> owners = NamesIn(step->before(), "reaches", "owner");
   std::vector<GuidedStep::Call> calls;
   for (const json::value& row : ListIn(now, "reaches")) {
     const std::string owner = StringIn(row.as_object(), "owner");
-    if (!step->MayTouch(owner)) continue;
     for (const std::string& group : NamesIn(row.as_object(), "groups")) {
       if (std::ranges::count(lists, group) > 0) continue;
+      std::erase(owners, owner);
+      if (!step->MayName(owner)) continue;
       step->Warn(fmt::format("{} keeps rights on {} as a member of {}, but cannot use them while locked", leaver, owner,
                              group));
-      std::erase(owners, owner);
     }
   }
   for (const std::string& owner : owners) calls.push_back({"acl.revoke", {{"address", owner}, {"user", leaver}}});
-  co_await step->TakeAway({"rights_held", owners}, std::exchange(calls, {}));
-  const std::vector<std::string> senders = step->Touchable(NamesIn(now, "send_as"));
+  co_await step->TakeAway({"rights_held", step->Nameable(owners)}, std::exchange(calls, {}));
+  const std::vector<std::string> senders = NamesIn(now, "send_as");
   for (const std::string& owner : senders) calls.push_back({"send_as.revoke", {{"address", owner}, {"user", leaver}}});
-  co_await step->TakeAway({"send_as", senders}, std::move(calls));
+  co_await step->TakeAway({"send_as", step->Nameable(senders)}, std::move(calls));
   co_return Result<>();
 }
 
@@ -290,7 +296,7 @@ Task<void> RemoveLeaver(GuidedStep* step, const Succession* succession) {
   const Result<json::object> overview = co_await step->ReadOverview();
   GuidedStep::Action action{"remove", overview ? NamesIn(*overview, "aliases") : std::vector<std::string>()};
   std::erase_if(action.items, [&](const std::string& alias) { return FollowsForward(*step, *succession, alias); });
-  action.items = step->Touchable(std::move(action.items));
+  action.items = step->Nameable(std::move(action.items));
   if (step->has_failed())
     co_return step->Report(action, Error(Errc::kBusy, "not done, because an earlier action has failed"));
   GuidedStep::Call call = step->CallOf("user.remove");

@@ -162,7 +162,9 @@ Task<Result<>> NameStolenRole(GuidedStep* step) {
 
 // The thief could use them too, for example to set a team's automatic reply.
 Task<Result<>> NameRightsHeld(GuidedStep* step) {
-  if (const auto owners = step->Touchable(NamesIn(step->now(), "reaches", "owner")); !owners.empty())
+  std::vector<std::string> owners = NamesIn(step->now(), "reaches", "owner");
+  std::erase_if(owners, [step](const std::string& owner) { return !step->MayWarnOf(owner); });
+  if (!owners.empty())
     step->Warn("it has rights on other mailboxes; check their mail, rights and replies: " + accounts::NameSome(owners));
   co_return Result<>();
 }

@@ -84,7 +84,7 @@ void NameSharedChanges(const ChangesBySubject& all, GuidedStep* step) {
   constexpr std::size_t kSubjectsNamedMax = 20;
   std::size_t count = 0;
   for (const auto& [subject, changes] : all) {
-    if (!step->MayTouch(subject) || ++count > kSubjectsNamedMax) continue;
+    if (!step->MayWarnOf(subject) || ++count > kSubjectsNamedMax) continue;
     step->Warn(fmt::format("it has lately changed {}; have its user check this: {}", subject,
                            accounts::NameSome(changes.described)));
   }
@@ -114,7 +114,7 @@ Task<Result<>> RemoveOutsideMembers(const ChangesBySubject* all, GuidedStep* ste
   GuidedStep::Action removed{"list_members"};
   std::vector<GuidedStep::Call> calls;
   for (const auto& [address, changes] : *all) {
-    if ((changes.added_as_owner.empty() && !changes.may_have_added_more) || !step->MayTouch(address)) continue;
+    if (changes.added_as_owner.empty() && !changes.may_have_added_more) continue;
     ASSIGN_OR_CO_RETURN(const auto suspects, co_await FindSuspectMembers(step->site(), address, &changes));
     std::vector<std::string> kept;
     for (const std::string& member : suspects) {
@@ -122,10 +122,11 @@ Task<Result<>> RemoveOutsideMembers(const ChangesBySubject* all, GuidedStep* ste
         kept.push_back(member);
         continue;
       }
-      removed.items.push_back(fmt::format("{} ({})", member, address));
+      if (step->MayName(address)) removed.items.push_back(fmt::format("{} ({})", member, address));
       calls.push_back({"list.remove", {{"address", address}, {"members", JsonTexts({member})}}});
     }
-    if (!kept.empty()) step->Warn(fmt::format("check these outside members of {}: {}", address, fmt::join(kept, ", ")));
+    if (!kept.empty() && step->MayWarnOf(address))
+      step->Warn(fmt::format("check these outside members of {}: {}", address, fmt::join(kept, ", ")));
   }
   co_await step->TakeAway(std::move(removed), std::move(calls));
   co_return Result<>();
@@ -150,7 +151,7 @@ Task<Result<>> NameGrantsItCouldMake(GuidedStep* step) {
       may_share = may_share || LetsUserShare(grant, user);
       if (grant.user != user && grant.rights != 0) others.insert(grant.user);
     }
-    if (!may_share || others.empty() || !step->MayTouch(owner.address)) continue;
+    if (!may_share || others.empty() || !step->MayWarnOf(owner.address)) continue;
     step->Warn(
         fmt::format("it can share the folders or calendars of {}; check that these are meant to have rights there: {}",
                     owner.address, fmt::join(others, ", ")));
