@@ -129,7 +129,7 @@ class ScimUsers final : public ScimResources {
   Task<Result<json::object>> Get(std::string id) override {
     ASSIGN_OR_CO_RETURN(const store::ListedAccount listed,
                         co_await Complete(co_await FindScimUser(mail_, actor_, std::move(id))));
-    ASSIGN_OR_CO_RETURN(const Profile profile, co_await accounts::ReadProfile(mail_, listed.account));
+    ASSIGN_OR_CO_RETURN(const Profile profile, co_await ReadVisibleProfile(listed.account));
     if (IsDeleted(listed, profile)) co_return Error(Errc::kNotFound, "there is no such user");
     co_return co_await UserJson(mail_, listed, profile);
   }
@@ -172,7 +172,7 @@ class ScimUsers final : public ScimResources {
     if (was_active && !is_active) CO_RETURN_IF_ERROR(co_await SetActive(address, false));
     ASSIGN_OR_CO_RETURN(const auto offered, OfferedAddresses::Of(wanted, *access_->site()->addresses(), *actor_));
     ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindScimUser(mail_, actor_, StringIn(old, "id")));
-    ASSIGN_OR_CO_RETURN(const Profile profile, co_await accounts::ReadProfile(mail_, account));
+    ASSIGN_OR_CO_RETURN(const Profile profile, co_await ReadVisibleProfile(account));
     ASSIGN_OR_CO_RETURN(const Naming naming, NamingAfterChange({.address = address, .user_name = profile.user_name},
                                                                wanted, offered, was_active && is_active));
     if (const std::string name = TextAttribute(wanted, "userName"); name != StringIn(old, "userName"))
@@ -199,6 +199,17 @@ class ScimUsers final : public ScimResources {
   }
   static bool IsDeleted(const store::ListedAccount& listed, const Profile& profile) {
     return profile.is_deprovisioned && IsLocked(listed);
+  }
+
+  // Of an account that the actor may not manage, the rest of the API shows only the address, the name and the lock.
+  Task<Result<Profile>> ReadVisibleProfile(store::Account account) {
+    ASSIGN_OR_CO_RETURN(Profile profile, co_await accounts::ReadProfile(mail_, account));
+    ASSIGN_OR_CO_RETURN(const bool may_manage, co_await accounts::MayManage(access_->site(), actor_->role, account));
+    if (may_manage) co_return profile;
+    Profile shown;
+    shown.name = std::move(profile.name);
+    shown.is_deprovisioned = profile.is_deprovisioned;
+    co_return shown;
   }
 
   Task<Result<>> SetActive(std::string address, bool is_active) {
@@ -252,12 +263,30 @@ class ScimUsers final : public ScimResources {
     co_return co_await access_->PermitUserName(actor_, std::move(name));
   }
 
+  // As FindByUserName(), by the userName that the actor is shown.
+  Task<Result<std::vector<store::Account>>> FindByShownUserName(std::string name) {
+    ASSIGN_OR_CO_RETURN(const std::vector<store::Account> named, co_await FindByUserName(name));
+    std::vector<store::Account> found;
+    for (const store::Account& account : named) {
+      ASSIGN_OR_CO_RETURN(const bool may_manage, co_await accounts::MayManage(access_->site(), actor_->role, account));
+      if (may_manage) found.push_back(account);
+    }
+    const Result<std::string> address = CanonicalAddress(name);
+    if (!address || !IsVisible(*address)) co_return found;
+    const Result<store::Account> holder = co_await mail_->FindAccount(*address);
+    if (accounts::IsNotFound(holder)) co_return found;
+    CO_RETURN_IF_ERROR(holder);
+    ASSIGN_OR_CO_RETURN(const bool may_manage, co_await accounts::MayManage(access_->site(), actor_->role, *holder));
+    if (!may_manage) found.push_back(*holder);
+    co_return found;
+  }
+
   // Answers one term of the filter without reading all accounts, and takes it out. Nothing: it has no such term.
   Task<Result<std::optional<std::vector<store::Account>>>> LookUpCandidates(ScimFilter* filter) {
     std::vector<store::Account> found;
     Result<store::Account> account = Error(Errc::kNotFound, "there is no such user");
     if (const std::optional<std::string> name = filter->Take("username")) {
-      ASSIGN_OR_CO_RETURN(found, co_await FindByUserName(*name));
+      ASSIGN_OR_CO_RETURN(found, co_await FindByShownUserName(*name));
     } else if (const std::optional<std::string> id = filter->Take("id")) {
       account = co_await FindScimUser(mail_, actor_, *id);
     } else if (const std::optional<std::string> email = filter->Take("emails.value")) {
@@ -294,7 +323,7 @@ class ScimUsers final : public ScimResources {
     const bool is_needed = is_shown || !query->filter.terms.empty();
     Profile profile;
     if (is_needed || IsLocked(listed)) {
-      ASSIGN_OR_CO_RETURN(profile, co_await accounts::ReadProfile(mail_, listed.account));
+      ASSIGN_OR_CO_RETURN(profile, co_await ReadVisibleProfile(listed.account));
     }
     if (IsDeleted(listed, profile)) co_return Result<>();
     json::object user;
