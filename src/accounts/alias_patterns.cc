@@ -27,15 +27,6 @@ bool HasForeignWildcard(std::string_view local) {
          local.ends_with("_.*");
 }
 
-// Tenures stay under the name that the domain had at the time. A domain may get an earlier name again.
-std::set<std::string> EarlierAndPresentNames(const store::SiteTable& table, std::string_view domain) {
-  std::set<std::string> names;
-  for (std::string name : NamesOfDomain(table, domain)) {
-    while (!name.empty() && names.insert(name).second) name = IdentityOfDomain(table, name).former_name;
-  }
-  return names;
-}
-
 }  // namespace
 
 bool HasPatternForm(std::string_view address) {

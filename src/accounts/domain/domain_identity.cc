@@ -31,4 +31,13 @@ std::vector<std::string> NamesOfDomain(const store::SiteTable& table, std::strin
   return names;
 }
 
+// A domain may get an earlier name again.
+std::set<std::string> EarlierAndPresentNames(const store::SiteTable& table, std::string_view domain) {
+  std::set<std::string> names;
+  for (std::string name : NamesOfDomain(table, domain)) {
+    while (!name.empty() && names.insert(name).second) name = IdentityOfDomain(table, name).former_name;
+  }
+  return names;
+}
+
 }  // namespace accounts

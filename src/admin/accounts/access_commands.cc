@@ -176,19 +176,12 @@ Answer ListRoles(const AccountParts* parts, op::RoleList request) {
 
 // ---- The audit log ----
 
-// Empty for an action that is no operation, or one of a newer release.
-std::string_view SummaryOfAction(const CommandTable& table, const std::string& action) {
-  const op::Operation* const operation = table.Find(action);
-  return operation == nullptr ? std::string_view() : operation->summary;
-}
-
 json::object AuditJson(const CommandTable* table, const std::string& /*key*/, const accounts::AuditEntry& entry) {
   json::object out{{"time", JsonTime(entry.time)},     {"actor", JsonText(entry.actor)},
                    {"source", JsonText(entry.source)}, {"action", JsonText(entry.action)},
                    {"target", JsonText(entry.target)}, {"details", JsonText(entry.details)}};
   out["time_us"] = base::MicrosOf(entry.time);
-  if (const std::string_view summary = SummaryOfAction(*table, entry.action); !summary.empty())
-    out["summary"] = summary;
+  if (const op::Operation* const operation = table->Find(entry.action)) out["summary"] = operation->summary;
   if (const std::string change = AuditedChange::Of(entry).Describe(); !change.empty()) out["change"] = JsonText(change);
   if (!entry.error.empty()) out["error"] = JsonText(entry.error);
   return out;
@@ -221,9 +214,7 @@ Answer ListAudit(const AccountParts* parts, accounts::AuditLog* audit, const Com
   const auto is_left_out = [&](const auto& row) {
     const accounts::AuditEntry& entry = row.second;
     if (!request.domains.empty() && !IsAboutDomains(parts->mail()->site_table(), entry, request.domains)) return true;
-    return !mail::LowerAscii(fmt::format("{}\n{}\n{}\n{}\n{}\n{}", entry.actor, entry.source, entry.action,
-                                         SummaryOfAction(*table, entry.action), entry.target, entry.details))
-                .contains(text);
+    return !text.empty() && !HasAuditedText(AuditJson(table, row.first, entry), text);
   };
   co_return PageOfMatches("entries", std::move(rows), page.limit, is_left_out, std::bind_front(AuditJson, table));
 }

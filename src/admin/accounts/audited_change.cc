@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "admin/control/json_values.h"
+#include "mail/ascii.h"
 
 namespace admin {
 namespace {
@@ -62,6 +63,12 @@ std::string AuditedChange::Describe() const {
   if (!resubscribed.empty()) parts.push_back(fmt::format("resubscribed {}", fmt::join(resubscribed, ", ")));
   if (!moderation.empty()) parts.push_back("moderation: " + moderation);
   return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+bool HasAuditedText(const json::object& row, std::string_view text) {
+  return std::ranges::any_of(
+      std::array{"actor", "source", "action", "summary", "target", "details"},
+      [&row, text](const char* name) { return mail::LowerAscii(StringIn(row, name)).contains(text); });
 }
 
 }  // namespace admin

@@ -2,7 +2,10 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
+
+#include <boost/json/object.hpp>
 
 #include "accounts/audit_log.h"
 
@@ -22,5 +25,8 @@ struct AuditedChange {
   // Returns "added a@x.test; moderation: nobody", or an empty text if the entry has no such change.
   std::string Describe() const;
 };
+
+// Returns whether a search of the audit log finds this row of audit.list. `text` is a SearchText().
+bool HasAuditedText(const boost::json::object& row, std::string_view text);
 
 }  // namespace admin

@@ -172,40 +172,33 @@ std::span<json::value> ElementsOf(json::value* value) {
 
 // Returns whether the value is one of the words that clear a setting.
 bool NamesNobody(const op::Argument& setting, const json::value& value) {
-  if (setting.shown_by.empty() || !value.is_string()) return false;
+  if (setting.shown_by.empty() || setting.is_required || !value.is_string()) return false;
   return value == "none" || (setting.type.list_depth == 0 && (value.get_string().empty() || value == "inherit"));
 }
 
-// What a higher role has set must not keep a lower one from sending the settings back with another change.
-Task<bool> IsSetAlready(const CommandTable* table, const op::Argument* setting, std::string subject,
-                        json::value address) {
-  if (setting->shown_by.empty() || subject.empty()) co_return false;
+// Returns whether a member of this name, at any depth, is the address or lists it.
+bool HasMemberWith(json::value* shown, std::string_view name, const json::value& address) {
+  for (json::value& element : ElementsOf(shown)) {
+    if (!element.is_object()) continue;
+    for (json::key_value_pair& member : element.get_object()) {
+      if (member.key() == name && std::ranges::count(ElementsOf(&member.value()), address) > 0) return true;
+      if (HasMemberWith(&member.value(), name, address)) return true;
+    }
+  }
+  return false;
+}
+
+// A role must be able to send back what a higher one has set, and to revoke what a user has granted to another domain.
+// Only a shown address counts, so that the answer does not tell which accounts that domain has.
+Task<bool> IsShownAlready(const Access* access, const Actor* actor, const op::Argument* argument, std::string subject,
+                          json::value address) {
+  const op::Operation* const showing = access->table()->Find(argument->shown_by);
+  if (showing == nullptr || subject.empty()) co_return false;
+  MailViewer viewer(access->site(), actor->address, actor->role);
   json::object question{{"address", subject}};
-  Result<json::object> shown = co_await table->Run(std::string(setting->shown_by), std::move(question), {});
-  json::value* const present = shown ? shown->if_contains(setting->name) : nullptr;
-  co_return present != nullptr&& std::ranges::count(ElementsOf(present), address) > 0;
-}
-
-// `listing` is an access list or a collection, as an operation shows it.
-bool HasGrantTo(const json::object& listing, const json::value& user) {
-  return std::ranges::any_of(listing.at("grants").as_array(),
-                             [&user](const json::value& grant) { return grant.at("user") == user; });
-}
-
-// Returns whether the route takes away a grant that `owner` has given to `user`. Users can share with any domain, and
-// whoever manages their account must be able to end that. Only a listed grant counts, so that the answer does not tell
-// which accounts another domain has.
-Task<bool> RevokesListedGrant(const CommandTable* table, const op::Route* route, std::string owner, json::value user) {
-  const bool is_of_folders = route->path.ends_with("/acl/{user}");
-  if (route->method != "DELETE" || !(is_of_folders || route->path.ends_with("/grants/{user}"))) co_return false;
-  json::object question{{"address", owner}};
-  const Result<json::object> shown =
-      co_await table->Run(is_of_folders ? "acl.list" : "collection.list", std::move(question), {});
-  if (!shown) co_return false;
-  if (is_of_folders) co_return HasGrantTo(*shown, user);
-  co_return std::ranges::any_of(shown->at("collections").as_array(), [&](const json::value& collection) {
-    return StringIn(collection.as_object(), "owner") == owner && HasGrantTo(collection.as_object(), user);
-  });
+  Result<json::object> answer = co_await RunForViewer(access->table(), showing, &viewer, std::move(question), {});
+  json::value shown = std::move(answer).value_or(json::object());
+  co_return HasMemberWith(&shown, argument->name, address);
 }
 
 // What is no list of addresses is left to the command, which refuses it.
@@ -220,15 +213,13 @@ Result<> PermitMembers(const Actor& actor, const json::value* argument) {
   return {};
 }
 
-// The leaver's password would work again, so it takes the role that offboarding takes.
-Task<Result<>> PermitUnlock(gateway::Client* mail, const Actor* actor, std::string address) {
-  if (actor->role.level >= Level::kDomainAdministrator) co_return Result<>();
+Task<Result<>> PermitIfNoLeaver(gateway::Client* mail, const Actor* actor, std::string address) {
   const Result<store::Account> account = co_await mail->FindAccount(address);
   if (accounts::IsNotFound(account)) co_return Result<>();
   CO_RETURN_IF_ERROR(account);
   ASSIGN_OR_CO_RETURN(const bool is_leaver, co_await accounts::IsOffboarded(mail, *account));
   if (!is_leaver) co_return Result<>();
-  co_return NotPermitted(*actor, fmt::format("unlocking {}, which was offboarded", address));
+  co_return NotPermitted(*actor, fmt::format("this for {}, which was offboarded", address));
 }
 
 Result<> NarrowListing(const Actor& actor, std::string_view name, json::object* arguments) {
@@ -271,11 +262,6 @@ Result<> CheckRequiredStep(const Actor& actor, const op::Route& route) {
   if (actor.required_step == RequiredStep::kEnrol && (route.own_account & op::kEnrols) == 0)
     return Error(Errc::kDenied, "your account must have a second factor; add one first");
   return {};
-}
-
-// That stays within the domain of the account, which has been permitted.
-bool IsGrantToAnyone(const op::Route& route, const json::value& peer) {
-  return route.path.ends_with("/acl/{user}") && peer.is_string() && peer.get_string() == store::kAnyone;
 }
 
 bool LogsInByUserName(const oidc::Provider* provider) {
@@ -452,8 +438,6 @@ Task<Result<>> Access::Permit(const Actor* actor, const op::Operation* operation
     co_return NotPermitted(*actor, operation->name);
   if (operation->Find(op::kTraced) != nullptr)
     CO_RETURN_IF_ERROR(PermitTrace(mail()->site_table(), *actor, *operation, arguments));
-  if (const std::string name = StringIn(*arguments, "user_name"); operation->name == "user.set" && !name.empty())
-    CO_RETURN_IF_ERROR(co_await PermitUserName(actor, name));
   std::vector<op::Argument> declared = operation->arguments;
   const op::Argument* const account = operation->Find(op::kAccount);
   if (account != nullptr && operation->Find(op::kDomains) != nullptr) {
@@ -463,8 +447,8 @@ Task<Result<>> Access::Permit(const Actor* actor, const op::Operation* operation
     std::erase_if(declared, [unused](const op::Argument& one) { return one.scope == unused; });
   }
   CO_RETURN_IF_ERROR(co_await PermitArguments(actor, std::move(declared), route, arguments));
-  if (operation->name != "user.unlock") co_return Result<>();
-  co_return co_await PermitUnlock(mail(), actor, StringIn(*arguments, "address"));
+  if (account == nullptr || actor->role.level >= operation->level_for_leavers) co_return Result<>();
+  co_return co_await PermitIfNoLeaver(mail(), actor, StringIn(*arguments, account->name));
 }
 
 Task<Result<>> Access::PermitArguments(const Actor* actor, std::vector<op::Argument> declared, const op::Route* route,
@@ -499,17 +483,17 @@ Task<Result<>> Access::PermitArguments(const Actor* actor, std::vector<op::Argum
 Task<Result<>> Access::PermitUse(const Actor* actor, const op::Argument* argument, const op::Route* route,
                                  std::string subject, json::value* value) const {
   if (argument->scope == op::kMembers) co_return PermitMembers(*actor, value);
+  if (argument->is_user_name && value->is_string() && !value->get_string().empty())
+    co_return co_await PermitUserName(actor, std::string(value->get_string()));
   if (!op::IsManagedPeer(argument->scope)) co_return Result<>();
-  // Users share their own folders with whom they like, as they can over IMAP.
+  // Users share their own folders with whom they like, as they can over IMAP. "anyone" stays in the subject's domain.
   const bool is_own = (route->own_account & op::kOrOwn) != 0 && !subject.empty() && subject == actor->address;
-  if (argument->scope == op::kGetsRights && (is_own || IsGrantToAnyone(*route, *value))) co_return Result<>();
+  if (argument->scope == op::kGetsRights && (is_own || *value == json::value(store::kAnyone))) co_return Result<>();
   for (json::value& address : ElementsOf(value)) {
     const bool is_caller = !actor->address.empty() && address == json::value(actor->address);
     if (NamesNobody(*argument, address) || (argument->scope == op::kSentAs && is_caller)) continue;
     Result<> permitted = co_await PermitAddress(actor, route, &address);
-    if (permitted || co_await IsSetAlready(table(), argument, subject, address)) continue;
-    const bool is_foreign = address.is_string() && !actor->role.HasDomain(accounts::DomainOf(address.get_string()));
-    if (!is_foreign || !co_await RevokesListedGrant(table(), route, subject, address)) co_return permitted;
+    if (!permitted && !co_await IsShownAlready(this, actor, argument, subject, address)) co_return permitted;
   }
   co_return Result<>();
 }

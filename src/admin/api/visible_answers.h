@@ -8,9 +8,8 @@
 
 namespace admin::api {
 
-// Runs an operation that the viewer is permitted to run, and removes from its result what the viewer may not see: the
-// items of lists with an op::Audience, and the hidden parts of traces. Hidden rows match no filter, fill no page and
-// give no cursor.
+// Runs an operation that the viewer is permitted to run, and removes from its result what the viewer may not see: see
+// op::Audience and op::View. Hidden rows match no filter, fill no page and give no cursor, however many they are.
 //
 // Thread: the node's shard. Borrows table, operation and viewer. Errors: those of the operation and of the store.
 Answer RunForViewer(const CommandTable* table, const op::Operation* operation, MailViewer* viewer,

@@ -16,9 +16,7 @@
 #include "admin/control/json_values.h"
 #include "admin/operations/mail.h"
 #include "admin/operations/queue.h"
-#include "admin/queue/queue_commands.h"
-#include "admin/queue/queue_list.h"
-#include "admin/queue/queue_selection.h"
+#include "admin/trace/queued_traces.h"
 #include "admin/trace/visible_traces.h"
 #include "console/folder_search.h"
 #include "console/mail_preview.h"
@@ -47,7 +45,7 @@ bool IsWhereaboutsGroup(std::string_view word) {
 void MailCommands::AddTo(CommandTable* table) {
   table->Add<op::MailFind>(&MailCommands::Find, this);
   table->Add<op::MailMoveToInbox>(&MailCommands::MoveToInbox, this);
-  table->Add<op::TraceQueued>(&MailCommands::TraceQueued, this);
+  table->Add<op::TraceQueued>(TraceQueuedMails, site_, table, /*viewer=*/nullptr);
   table_ = table;
 }
 
@@ -144,28 +142,6 @@ Answer MailCommands::MoveToInbox(op::MailMoveToInbox request) const {
   ASSIGN_OR_CO_RETURN(const store::Copied moved, co_await inbox.Move(&from.folder, {request.uid}));
   if (moved.uids.empty()) co_return Error(Errc::kNotFound, fmt::format("that mail is no longer in {}", request.folder));
   co_return json::object{{"address", JsonText(account.address)}};
-}
-
-// The queue as a trace, which can be cut down to what the administrator of one domain may see.
-Answer MailCommands::TraceQueued(op::TraceQueued request) const {
-  ASSIGN_OR_CO_RETURN(const ListCursor cursor, CursorIn(request.after));
-  const QueueSelection from{.sender = request.address.text()};
-  const QueueSelection to{.recipient = request.address.text()};
-  const base::WallTime now = site_->clock->WallNow();
-  ListRequest wanted{.cursor = cursor, .now = now, .mails_max = request.limit, .window_mails = kExaminedMax};
-  wanted.is_wanted = [&](const queue::QueuedMail& mail) {
-    return mail.cls != mail::Class::kHeld && (from.Matches(mail, now) || to.Matches(mail, now));
-  };
-  const ListPage page = co_await ReadListPage(site_->mail->queues(), std::move(wanted));
-  json::array rows;
-  for (const queue::QueuedMail& mail : page.mails) {
-    const json::object question{{"id", mail.id.ToString()}};
-    ASSIGN_OR_CO_RETURN(const json::object traced, co_await table_->Run("trace.find", question, {}));
-    std::ranges::copy(traced.at("mails").as_array(), std::back_inserter(rows));
-  }
-  json::object answer{{"mails", std::move(rows)}, {"more", page.next.has_value()}};
-  if (page.next) answer["next"] = page.next->ToString();
-  co_return answer;
 }
 
 }  // namespace admin

@@ -25,7 +25,6 @@ class MailCommands {
  private:
   Answer Find(op::MailFind request);
   Answer MoveToInbox(op::MailMoveToInbox request) const;
-  Answer TraceQueued(op::TraceQueued request) const;
 
   struct Listing {
     boost::json::array rows;

@@ -75,7 +75,7 @@ Task<Result<FoundPost>> FindPost(const AccountParts* parts, const op::OfPost* re
   co_return FoundPost{std::move(list), *std::move(mail), *post};
 }
 
-// A page may be empty although more follow.
+// The cursor is the id of the last listed post, since that of any other mail would tell of it.
 Answer ListWaitingPosts(const AccountParts* parts, op::ListPosts request) {
   ASSIGN_OR_CO_RETURN(const std::string list, CanonicalAddress(request.address.text()));
   ASSIGN_OR_CO_RETURN(const queue::QueueId after, PlaceIn(request.after));
@@ -83,12 +83,12 @@ Answer ListWaitingPosts(const AccountParts* parts, op::ListPosts request) {
   QueueWalk walk(queues, after);
   json::array rows;
   bool is_end = false;
-  while (rows.size() < request.limit && walk.examined() < kExaminedMax && !is_end) {
-    const auto mails = co_await walk.Next(request.limit - rows.size());
+  while (rows.size() < request.limit && !is_end) {
+    const auto mails = co_await walk.Next(kExaminedMax);
     is_end = mails.empty();
     for (const queue::QueuedMail& mail : mails) {
       const std::optional<lists::WaitingPost> post = PostAt(parts, list, mail);
-      if (!post) continue;
+      if (!post || rows.size() == request.limit) continue;
       const std::string header = (co_await queues.ReadBody(mail.id, 0, kPostHeaderBytes)).value_or("");
       rows.push_back(json::object{{"id", mail.id.ToString()},
                                   {"queued_at", JsonTime(mail.queued_at)},
@@ -97,8 +97,9 @@ Answer ListWaitingPosts(const AccountParts* parts, op::ListPosts request) {
                                   {"reason", lists::NameOf(post->reason)}});
     }
   }
-  json::object answer{{"posts", std::move(rows)}};
-  if (!is_end) answer["next"] = walk.reached().ToString();
+  json::object answer;
+  if (!is_end) answer["next"] = rows.back().at("id");
+  answer["posts"] = std::move(rows);
   AddMissing(walk.missing(), &answer);
   co_return answer;
 }

@@ -161,7 +161,7 @@ inline constexpr Shape kAuditEntry{"AuditEntry", {{kText, {"time", "actor", "sou
     {Optional(kText), {"summary"}, "The action in words"}, {Optional(kInteger), {"time_us"}},
     {Optional(kText), {"change"}, "Of a list or an alias: the members that were added or removed, in words"},
     {Optional(kText), {"error"}}}};
-inline constexpr Shape kAudit{"Audit", {{ForManagers(List(kAuditEntry), "target"), {"entries"}}, kNext}};
+inline constexpr Shape kAudit{"Audit", {{List(kAuditEntry), {"entries"}}, kNext}};
 
 struct RoleSet : OfAccount {
   static constexpr Declaration kDeclaration{"role.set", kChanges,
@@ -215,6 +215,7 @@ struct AuditList : Page {
   static constexpr Declaration kDeclaration{"audit.list", kReads,
       "Show who has changed what, when and from where, the newest first", &kAudit,
       {{"GET", "/audit", kDomainAdmin}}};
+  static constexpr View kView = View::kAuditLog;
   std::string text = OptionalText({"text", "Only the entries that contain this", "[TEXT]"});
   std::uint64_t since = Number({"since", "Unix time"}, kUnixSecondsMax);
   std::optional<std::uint64_t> until = IfGiven(Number({"until", "Unix time"}, kUnixSecondsMax));

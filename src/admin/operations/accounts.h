@@ -10,8 +10,10 @@ namespace admin::op {
 
 inline constexpr std::size_t kPasswordBytesMax = 4096;
 inline constexpr std::size_t kProfileBytesMax = accounts::Profile::kTextBytesMax;
-inline constexpr Shape kUsage{"Usage", {{kInteger, {"mails", "bytes"}},
-    {kInteger, {"mails_max", "bytes_max"}, "0: no limit"}, {kInteger, {"percent"}},
+// An archive's size would tell of the mail of other domains.
+inline constexpr Type kUsed = ForManagers(kInteger, "address");
+inline constexpr Shape kUsage{"Usage", {{kUsed, {"mails", "bytes"}},
+    {kInteger, {"mails_max", "bytes_max"}, "0: no limit"}, {kUsed, {"percent"}},
     {kBool, {"own_mails_max", "own_bytes_max"}, "It is not the configured limit"},
     {kBool, {"scram"}, "It has keys for SCRAM"}}, &kAddress};
 inline constexpr Shape kCreatedAccount{"CreatedAccount", {
@@ -108,8 +110,8 @@ struct UserSet : OfAccount {
   std::optional<std::string> mobile = IfGiven(OptionalText({"mobile", "The mobile number", "--mobile NUMBER"},
       kProfileBytesMax));
   std::optional<std::string> external_id = IfGiven(OptionalText("external_id", kProfileBytesMax));
-  std::optional<std::string> user_name = IfGiven(OptionalText({"user_name",
-      "The user's name at the identity provider; empty: the address", "--user-name NAME"}, kProfileBytesMax));
+  std::optional<std::string> user_name = IfGiven(OptionalText(UserName({"user_name",
+      "The user's name at the identity provider; empty: the address", "--user-name NAME"}), kProfileBytesMax));
   std::optional<bool> deprovisioned = IfGiven(Flag("deprovisioned"));
 };
 
@@ -165,6 +167,7 @@ struct UserUnlock : OfAccount {
   static constexpr Declaration kDeclaration{"user.unlock", kChanges,
       "Let a locked account log in again, or bring a leaver back", &kUnlocked,
       {{"POST", "/accounts/{address}/unlock", kHelpDesk}}};
+  static constexpr accounts::Level kLevelForLeavers = kDomainAdmin;
   bool by_provider = Flag(kByProvider);
 };
 

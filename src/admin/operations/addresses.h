@@ -11,7 +11,8 @@ namespace admin::op {
 
 inline constexpr Shape kDomainName{"DomainName", {{kText, {"domain"}}}};
 inline constexpr Shape kDomainRow{"Domain", {{OneOf("configuration|command"), {"source"}}, {kBool, {"directory"}},
-    {Optional(kText), {"id"}, "It survives a rename, and is never reused"}, {Optional(kText), {"alias_of", "archive"}},
+    {Optional(kText), {"id"}, "It survives a rename, and is never reused"}, {Optional(kText), {"alias_of"}},
+    {InOwnDomains(Optional(kText)), {"archive"}},
     {Optional(kText), {"renamed_to"}, "Its new name, from the beginning of a rename on"},
     {kInteger, {"quota_bytes", "quota_mails", "quota_bytes_max", "accounts_max", "aliases_max"}, "0: none"},
     {Optional(kInteger), {"accounts"}}}, &kDomainName};
@@ -228,6 +229,7 @@ struct ListList : AliasSearch {
 struct ListAdd : OfList {
   static constexpr Declaration kDeclaration{"list.add", kChanges,
       "Create a mailing list, add members to it, or change it", &kMailingList, {{"POST", "/lists", kDomainAdmin}}};
+  static constexpr std::string_view kShownBy = "list.show";
   std::vector<ScopedAddress> targets = Addresses({"members",
       "Addresses here or elsewhere, other lists, and @domain for all people of a domain", "[MEMBER]"}, kMembers,
       accounts::kTargetsMax);
@@ -235,11 +237,11 @@ struct ListAdd : OfList {
   std::optional<std::vector<ScopedAddress>> senders = IfGiven(Addresses({"senders",
       "All who may write to a members-only list beside its members: addresses or @domain", "--sender ADDRESS"},
       kCompared, accounts::kTargetsMax));
-  std::optional<ScopedAddress> owner = IfGiven(OptionalAddress(ShownBy("list.show", {"owner",
-      "Gets the bounces in place of the sender; or `none`", "--owner ADDRESS"}), kSentAs));
-  // They get rights too, and the first one stands in for a missing `owner`.
-  std::optional<std::vector<ScopedAddress>> owners = IfGiven(Addresses(ShownBy("list.show", {"owners",
-      "All accounts that manage its members and moderate its posts; or `none`", "--run-by ADDRESS"}), kSentAs, 20));
+  std::optional<ScopedAddress> owner = IfGiven(OptionalAddress({"owner",
+      "Gets the bounces in place of the sender; or `none`", "--owner ADDRESS"}, kSentAs));
+  // An owner gets rights too, and may stand in for a missing `owner`: see accounts::BounceAddressOf().
+  std::optional<std::vector<ScopedAddress>> owners = IfGiven(Addresses({"owners",
+      "All accounts that manage its members and moderate its posts; or `none`", "--run-by ADDRESS"}, kSentAs, 20));
   std::optional<std::string> moderation = IfGiven(Word(kModerationLabel, kModerations));
   std::optional<bool> list_fields = IfGiven(Flag({"list_fields",
       "Send posts as the list's own mail, with the List- fields and an unsubscribe link", "--list-fields"}));

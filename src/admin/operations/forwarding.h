@@ -98,6 +98,7 @@ struct SendAsGrant : OfSendAs {
 struct SendAsRevoke : OfSendAs {
   static constexpr Declaration kDeclaration{"send_as.revoke", kChanges, "Take that right away at once", &kSendAs,
       {{"DELETE", "/accounts/{address}/send-as/{user}", kDomainAdmin, kOrOwn}}, {"{address} {user}"}};
+  static constexpr std::string_view kShownBy = "send_as.list";
 };
 
 }  // namespace admin::op

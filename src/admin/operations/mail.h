@@ -2,6 +2,7 @@
 #pragma once
 
 #include "admin/operations/common.h"
+#include "mail/shared_names.h"
 #include "store/account_value.h"
 
 // clang-format off
@@ -46,7 +47,9 @@ struct ClientSettingsShow : OfAccount {
 inline constexpr Shape kFolder{"Folder", {{kBool, {"exists", "subscribed"}}, {Optional(kText), {"id", "use"}},
     {Optional(kInteger), {"uid_validity", "uid_next", "mails", "bytes"}},
     {Optional(kInteger), {"era"}, "Changes with each restore or rollback of the volume"}}, &kName};
-inline constexpr Shape kFolders{"Folders", {{ForManagersAndUser(List(kFolder), "name"), {"mailboxes"}},
+// An account's folders include its subscriptions to those of others.
+inline constexpr Shape kFolders{"Folders", {
+    {ForManagersAndUser(List(kFolder), "name", mail::OwnerInSharedName), {"mailboxes"}},
     {kText, {"uidl_format", "export_id"}}, kNext}};
 inline constexpr Shape kPreparedFolder{"PreparedFolder", {{kInteger, {"message_bytes_max"}}, {kBool, {"uids_kept"}},
     {Optional(kText), {"why"}, "Why the UIDs are not kept"}}, &kFolder};
@@ -79,6 +82,7 @@ struct OfFolderId : Request {
 struct MailboxList : OfAccount {
   static constexpr Declaration kDeclaration{"mailbox.list", kReads, "List an account's folders", &kFolders,
       {{"GET", "/accounts/{address}/folders", kHelpDesk, kOrOwn}}};
+  static constexpr View kView = View::kPages;
   std::string after = OptionalText(kAfter, kFolderBytesMax);
   std::uint32_t limit = Count("limit", 500, 1000);
 };
@@ -276,6 +280,7 @@ struct AclGrant : OfGrant {
 struct AclRevoke : OfGrant {
   static constexpr Declaration kDeclaration{"acl.revoke", kChanges, "Take users' rights away at once", &kRevoked,
       {{"DELETE", "/accounts/{address}/acl/{user}", kDomainAdmin, kOrOwn}}, {"{address} {user} {folder} "}};
+  static constexpr std::string_view kShownBy = "acl.list";
   static constexpr Notice kNotice{"{user} has lost rights on your folders"};
 };
 
@@ -289,6 +294,7 @@ struct AclGrantGroup : OfGroupGrant {
 struct AclRevokeGroup : OfGroupGrant {
   static constexpr Declaration kDeclaration{"acl.revoke_group", kChanges, "Take a group's rights away", &kGroupGrant,
       {{"DELETE", "/accounts/{address}/group-acl/{group}", kDomainAdmin}}};
+  static constexpr std::string_view kShownBy = "acl.list";
   static constexpr Notice kNotice{"The group {group} has lost its rights on your folders"};
 };
 

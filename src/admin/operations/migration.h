@@ -89,6 +89,7 @@ struct MigrateRemove : OfAccount {
 struct MigrateStatus : Page {
   static constexpr Declaration kDeclaration{"migrate.status", kReads, "Show how far the listed accounts are",
       &kMigrations, {{"GET", "/migrations", kHelpDesk}}};
+  static constexpr View kView = View::kPages;
   std::vector<std::string> domains = Domains(kDomainsOption);
 };
 

@@ -73,9 +73,22 @@ struct Notice {
 };
 inline constexpr bool kAboutLogins = true;
 
+// The optional member kView of an operation's Request: how the HTTP API answers a caller who is no administrator.
+// Each hides what the audiences of the result say.
+enum class View : std::uint8_t {
+  kPlain,
+  kPages,  // The result's first member is a list, whose address_member is also the cursor. Hidden rows give none.
+  kAuditLog,
+  kTrace,
+  kQueuedTrace,
+};
+
 struct Operation : Declaration {
   std::vector<Argument> arguments;
   Notice notice{};
+  View view = View::kPlain;
+  // The optional member kLevelForLeavers: the lowest role if the account has been offboarded.
+  accounts::Level level_for_leavers = accounts::Level::kUser;
 
   // Null: it has no such argument.
   const Argument* Find(std::string_view argument) const;
@@ -94,10 +107,17 @@ struct Operation : Declaration {
   boost::json::object SchemaOfArguments(boost::json::object* schemas) const;
 };
 
+// The optional member kShownBy names the operation that shows what this one sets or revokes. An argument may repeat an
+// address that the caller is shown there under the same name, even one that the caller does not manage.
 template <class Op>
 Operation Describe() {
   Operation operation{Op::kDeclaration, ArgumentsOf<Op>()};
   if constexpr (requires { Op::kNotice; }) operation.notice = Op::kNotice;
+  if constexpr (requires { Op::kView; }) operation.view = Op::kView;
+  if constexpr (requires { Op::kLevelForLeavers; }) operation.level_for_leavers = Op::kLevelForLeavers;
+  if constexpr (requires { Op::kShownBy; }) {
+    for (Argument& argument : operation.arguments) argument.shown_by = Op::kShownBy;
+  }
   return operation;
 }
 

@@ -79,8 +79,8 @@ struct PolicyChange : Request {
           "inherit|allowed|forbidden"),
       Word({"recipients", "To whom the account may send: anybody, or only colleagues, who are the site's addresses",
           "--recipients WHO"}, "inherit|anybody|colleagues"),
-      OptionalAddress(ShownBy("policy.show_account", {"sent_copy",
-          "The account that gets a copy of all that one account sends, or `none`", "--sent-copy ADDRESS"}),
+      OptionalAddress({"sent_copy",
+          "The account that gets a copy of all that one account sends, or `none`", "--sent-copy ADDRESS"},
           kGetsCopies).text(),
       OptionalText({"login_networks", "Logins only from these networks, such as 192.0.2.0/24,2001:db8::/32, or `none` "
           "for no restriction", "--login-networks LIST"}, kPolicyTextBytesMax),
@@ -131,6 +131,7 @@ struct PolicyShowAccount : OfAccount {
 struct PolicySetAccount : PolicyChange {
   static constexpr Declaration kDeclaration{"policy.set_account", kChanges, "Change an account's policy",
       &kChangedPolicy, {{"PATCH", "/accounts/{address}/policy", kDomainAdmin, 0, &kPolicy}}};
+  static constexpr std::string_view kShownBy = "policy.show_account";
   ScopedAddress address = Address(kAccountLabel, kAccount);
 };
 

@@ -219,6 +219,7 @@ inline constexpr Shape kTrace{"Trace", {{List(kTracedMail), {"mails"}}, {kBool, 
 struct TraceFind : Request {
   static constexpr Declaration kDeclaration{"trace.find", kReads, "Find out what has become of mail", &kTrace,
       {{"GET", "/trace", kHelpDesk, kOrOwn}}};
+  static constexpr View kView = View::kTrace;
   std::string id = OptionalText("id", kTracedBytesMax);
   ScopedAddress address = SoughtAddress("address", kTraced, kTracedBytesMax);
   ScopedAddress from = SoughtAddress({"from",
@@ -230,12 +231,15 @@ struct TraceFind : Request {
       kTracedBytesMax);
   std::optional<std::uint64_t> since = IfGiven(Number({"since", "Unix time"}, kUnixSecondsMax));
   std::optional<std::uint64_t> until = IfGiven(Number({"until", "Unix time"}, kUnixSecondsMax));
+  std::optional<std::uint64_t> before_us = IfGiven(Number({"before_us", "As `until`, in microseconds"},
+      kUnixSecondsMax << 12));
   std::uint32_t limit = Count("limit", 100, 1000);
 };
 
 struct TraceQueued : Request {
   static constexpr Declaration kDeclaration{"trace.queued", kReads, "Trace the queued mail of an address or a domain",
       &kTrace, {{"GET", "/trace/queued", kHelpDesk, kOrOwn}}};
+  static constexpr View kView = View::kQueuedTrace;
   ScopedAddress address = SoughtAddress("address", kTraced);
   std::string after = OptionalText(kAfter, kQueueCursorBytesMax);
   std::uint32_t limit = Count("limit", 50, 200);

@@ -54,8 +54,7 @@ struct Label {
   bool is_secret = false;                          // Left out of the audit log, as bulk data is.
   bool is_password = false;                        // Also refused in a URL.
   accounts::Level level = accounts::Level::kUser;  // The HTTP API refuses it from lower roles.
-  // The operation that shows this setting under the same name. A caller may send back an address that it shows.
-  std::string_view shown_by;
+  bool is_user_name = false;                       // The HTTP API checks that it locks no other user out.
 };
 
 constexpr Label Required(Label label) {
@@ -76,8 +75,8 @@ constexpr Label Needs(accounts::Level level, Label label) {
   return label;
 }
 
-constexpr Label ShownBy(std::string_view operation, Label label) {
-  label.shown_by = operation;
+constexpr Label UserName(Label label) {
+  label.is_user_name = true;
   return label;
 }
 
@@ -91,6 +90,7 @@ struct Argument : Label {
   bool is_size = false;                           // The command line takes it with a unit.
   bool is_dry_run = false;                        // If it is true, the audit log gets no entry.
   std::vector<Argument> (*of_entry)() = nullptr;  // Of a batch: the arguments of each entry.
+  std::string_view shown_by{};                    // The kShownBy of its operation.
 };
 
 // An address as the caller wrote it. Only a declaration with a Scope makes one, and commands look accounts up by this

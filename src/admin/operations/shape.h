@@ -14,11 +14,13 @@ namespace admin::op {
 
 struct Shape;
 
-// Who gets an item of a list in a result from the HTTP API. An item is an address, or a row that is about one.
+// Who gets a value of a result from the HTTP API. Others do not get a text, get 0 for a number, and get a list without
+// the hidden items. An item is an address, or a row that is about one.
 enum class Audience : std::uint8_t {
   kAll,              // Whoever may call the route.
   kManagers,         // Whoever may manage the address. A caller's own account also shows the items of its domain.
   kManagersAndUser,  // The same, but a caller's own account shows all items, since its user works with them.
+  kOwnDomains,       // Everybody, unless the address is in a domain of the site that the caller lacks.
 };
 
 struct Type {
@@ -33,8 +35,10 @@ struct Type {
   const Shape* shape = nullptr;  // Only of kObject.
   int list_depth = 0;            // 1: a list of that kind; 2: a list of such lists.
   bool is_optional = false;
-  Audience audience = Audience::kAll;  // Only of a list that is a member of the result itself.
-  std::string_view address_member;     // Of the rows of such a list: the member that has the address.
+  Audience audience = Audience::kAll;
+  std::string_view address_member;  // The member that has the address: of each row of a list, or beside a number.
+  // Returns the address in that member, which may be empty. Null: the whole member is the address.
+  std::string_view (*address_in)(std::string_view) = nullptr;
 };
 
 constexpr Type OneOf(std::string_view choices) {
@@ -49,15 +53,21 @@ constexpr Type Optional(Type type) {
   return type;
 }
 
-constexpr Type ForManagers(Type list, std::string_view address_member = {}) {
-  list.audience = Audience::kManagers;
-  list.address_member = address_member;
-  return list;
+constexpr Type ForManagers(Type type, std::string_view address_member = {}) {
+  type.audience = Audience::kManagers;
+  type.address_member = address_member;
+  return type;
 }
-constexpr Type ForManagersAndUser(Type list, std::string_view address_member = {}) {
+constexpr Type ForManagersAndUser(Type list, std::string_view address_member = {},
+                                  std::string_view (*address_in)(std::string_view) = nullptr) {
   list = ForManagers(list, address_member);
   list.audience = Audience::kManagersAndUser;
+  list.address_in = address_in;
   return list;
+}
+constexpr Type InOwnDomains(Type address) {
+  address.audience = Audience::kOwnDomains;
+  return address;
 }
 
 inline constexpr Type kText{Type::Kind::kString};

@@ -42,7 +42,7 @@ json::object QuarantinedJson(const queue::QueuedMail& mail, const std::string& a
 }
 
 // One page of quarantine.list. It ends with a whole mail, so it may have more rows than `limit`; and it may be empty
-// although more follow. Mail that the caller may not see ends it only after kExaminedMax mails.
+// although more follow. Mail that the caller may not see never ends it.
 class QuarantinePage {
  public:
   QuarantinePage(const accounts::Site* site, const deliver::held::Releases* releases, const op::QuarantineList& request,
@@ -61,13 +61,12 @@ class QuarantinePage {
     // The cursor is the id of the last mail that was listed or searched, since that of a hidden one would tell of it.
     std::optional<queue::QueueId> next;
     for (bool is_end = false; !is_end && !next;) {
-      const auto mails = co_await walk.Next(kExaminedMax - walk.examined());
+      const auto mails = co_await walk.Next(kExaminedMax);
       is_end = mails.empty();
       for (std::size_t i = 0; i < mails.size() && !next; ++i) {
         CO_RETURN_IF_ERROR(co_await Add(&mails[i]));
         if (rows_.size() >= limit_ || headers_read_ == kHeadersSearchedMax) next = mails[i].id;
       }
-      if (!next && walk.examined() >= kExaminedMax) next = walk.reached();
     }
     json::object answer{{"mails", std::move(rows_)}};
     if (next) answer["next"] = next->ToString();

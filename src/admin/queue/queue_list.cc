@@ -56,7 +56,6 @@ async::Task<ListPage> ReadListPage(gateway::Queues queues, ListRequest request) 
     const bool is_on_earlier_page = request.cursor.after && rank <= *request.cursor.after;
     const bool is_on_later_page = first.size() > request.mails_max && rank > first.rbegin()->first;
     if (is_on_earlier_page || is_on_later_page || !request.selection.Matches(mail, request.now)) return;
-    if (request.is_wanted && !request.is_wanted(mail)) return;
     first.emplace(rank, mail);
     if (first.size() > request.mails_max + 1) first.erase(std::prev(first.end()));
   };

@@ -4,7 +4,6 @@
 #include <compare>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -43,7 +42,6 @@ struct ListRequest {
   base::WallTime now;
   std::size_t mails_max = 0;
   std::uint64_t window_mails = 0;
-  std::function<bool(const queue::QueuedMail&)> is_wanted{};  // Beside the selection. Null: all are.
 };
 
 struct ListPage {

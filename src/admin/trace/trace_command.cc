@@ -95,17 +95,27 @@ async::Task<Result<json::object>> FindHere(const NodeParts* parts, op::TraceFind
   co_return answer;
 }
 
-async::Task<Result<json::object>> FindMails(const NodeParts* parts, op::TraceFind request) {
-  ASSIGN_OR_CO_RETURN(json::object own, co_await FindHere(parts, request));
+async::Task<Result<>> AddMailsOfAllNodes(const NodeParts* parts, json::object question, TraceUnion* all) {
+  ASSIGN_OR_CO_RETURN(op::TraceFind request, op::Parse<op::TraceFind>(Arguments(question)));
+  ASSIGN_OR_CO_RETURN(json::object own, co_await FindHere(parts, std::move(request)));
+  all->Add(std::move(own));
   cluster::member::Member* const member = parts->cluster == nullptr ? nullptr : parts->cluster->member();
-  if (member == nullptr) co_return own;
-  TraceUnion all(QueryOf(request)->limit);
-  all.Add(std::move(own));
+  if (member == nullptr) co_return Result<>();
   std::vector<async::Task<void>> questions;
   for (const auto& [node, described] : member->map().map().nodes) {
-    if (node != member->self()) questions.push_back(AddAnswerOf(member, node, request.given().members(), &all));
+    if (node != member->self()) questions.push_back(AddAnswerOf(member, node, question, all));
   }
   co_await async::SideBySide(std::move(questions));
+  co_return Result<>();
+}
+
+async::Task<Result<json::object>> FindMails(const NodeParts* parts, op::TraceFind request) {
+  std::vector<json::object> questions = UnderAllDomainNames(parts->mail->site_table(), request.given().members());
+  const bool is_alone = parts->cluster == nullptr || parts->cluster->member() == nullptr;
+  if (is_alone && questions.size() == 1) co_return co_await FindHere(parts, std::move(request));
+  TraceUnion all(request.limit);
+  for (json::object& question : questions)
+    CO_RETURN_IF_ERROR(co_await AddMailsOfAllNodes(parts, std::move(question), &all));
   co_return all.Take();
 }
 

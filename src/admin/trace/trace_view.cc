@@ -176,10 +176,4 @@ async::Task<base::Result<std::vector<VisibleMail>>> CutMailsDown(json::array mai
   co_return visible;
 }
 
-json::array RowsOfVisible(std::vector<VisibleMail> mails) {
-  json::array rows;
-  for (VisibleMail& one : mails) rows.push_back(std::move(one.mail));
-  return rows;
-}
-
 }  // namespace admin::api

@@ -23,6 +23,5 @@ std::string SendingAccountOf(const boost::json::object& mail);
 // recipients as that account named them, but not the members of their lists, nor an archive, nor what their scripts and
 // the filter did with the mail. Of other senders it sees only the addresses in the mail. Other mails are left out.
 async::Task<base::Result<std::vector<VisibleMail>>> CutMailsDown(boost::json::array mails, MailViewer* viewer);
-boost::json::array RowsOfVisible(std::vector<VisibleMail> mails);
 
 }  // namespace admin::api

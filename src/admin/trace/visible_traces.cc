@@ -1,7 +1,6 @@
 #include "admin/trace/visible_traces.h"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -14,7 +13,6 @@
 #include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/queue.h"
-#include "admin/queue/queue_selection.h"
 #include "admin/trace/trace_query.h"
 
 namespace admin::api {
@@ -26,7 +24,6 @@ using base::Result;
 
 constexpr std::size_t kFormerAddressesSoughtMax = 10;
 constexpr std::size_t kTracePageMailsMax = 1000;  // Of trace.find.
-constexpr int kTracePagesMax = 5;
 
 // The question itself, and the same for each former address of the first account that it names.
 Task<Result<std::vector<json::object>>> WithFormerAddresses(MailViewer* viewer, json::object question) {
@@ -62,17 +59,6 @@ history::Arrival ShownArrivalOf(const json::object& mail) {
   return arrival;
 }
 
-// As the selection of trace.queued, on what the row shows.
-bool IsShownAsQueuedFor(const json::object& mail, std::string_view sought) {
-  constexpr std::array<std::string_view, 5> kEnded{"delivered", "bounced", "discarded", "removed", "expired"};
-  const bool is_from = MatchesPattern(sought, StringIn(mail, "sender"));
-  return std::ranges::any_of(ListIn(mail, "recipients"), [&](const json::value& row) {
-    const std::string now = StringIn(row.as_object(), "now");
-    return std::ranges::count(kEnded, now) == 0 &&
-           (is_from || (now != "expanded" && MatchesPattern(sought, StringIn(row.as_object(), "address"))));
-  });
-}
-
 class TraceSearch {
  public:
   TraceSearch(const CommandTable* table, MailViewer* viewer, std::size_t limit)
@@ -80,31 +66,34 @@ class TraceSearch {
 
   // Goes back in time until it has one visible mail more than the limit.
   Task<Result<>> Ask(json::object question) {
-    ASSIGN_OR_CO_RETURN(const op::TraceFind request, op::Parse<op::TraceFind>(Arguments(question)));
-    ASSIGN_OR_CO_RETURN(const history::Query query, QueryOf(request));
+    std::vector<history::Query> queries;
+    for (json::object& one : UnderAllDomainNames(viewer_->site()->mail->site_table(), question)) {
+      ASSIGN_OR_CO_RETURN(const op::TraceFind request, op::Parse<op::TraceFind>(Arguments(std::move(one))));
+      ASSIGN_OR_CO_RETURN(queries.emplace_back(), QueryOf(request));
+    }
     const std::size_t wanted = limit_ + 1;
-    const std::size_t before = found_.size();
     question["limit"] = std::min(wanted, kTracePageMailsMax);
-    for (int page = 0; page < kTracePagesMax && found_.size() - before < wanted; ++page) {
+    for (const std::size_t before = found_.size(); found_.size() - before < wanted;) {
       ASSIGN_OR_CO_RETURN(json::object traced, co_await table_->Run("trace.find", question, {}));
       if (traced.contains("silent_nodes")) result_.silent_nodes = ListIn(traced, "silent_nodes");
       json::array& mails = traced.at("mails").as_array();
       const bool is_last = !traced.at("more").as_bool() || mails.empty();
-      if (!is_last) GoOnBefore(mails.back().as_object(), &question);
+      if (!is_last) AskForOlderMails(mails.back().as_object(), &question);
+      question["limit"] = kTracePageMailsMax;
       ASSIGN_OR_CO_RETURN(std::vector<VisibleMail> visible, co_await CutMailsDown(std::move(mails), viewer_));
       // The history has matched the whole envelope, with the recipients who had a Bcc and the members of lists.
-      std::erase_if(visible, [&query](const VisibleMail& one) {
-        return !history::MatchesAddresses(query, ShownArrivalOf(one.mail));
-      });
-      for (VisibleMail& one : visible) Add(std::move(one));
-      if (is_last) co_return Result<>();
+      for (VisibleMail& one : visible) {
+        const history::Arrival shown = ShownArrivalOf(one.mail);
+        const auto matches = [&shown](const history::Query& query) { return history::MatchesAddresses(query, shown); };
+        if (std::ranges::any_of(queries, matches)) Add(std::move(one));
+      }
+      if (is_last) break;
     }
-    result_.has_more = true;
     co_return Result<>();
   }
 
   VisibleTraces Take() && {
-    result_.has_more = result_.has_more || found_.size() > limit_;
+    result_.has_more = found_.size() > limit_;
     for (auto& [key, mail] : found_) {
       if (result_.mails.size() < limit_) result_.mails.push_back(std::move(mail));
     }
@@ -112,13 +101,6 @@ class TraceSearch {
   }
 
  private:
-  // "until" is in whole seconds, so pages overlap. If one second fills a page, the rest of that second is left out.
-  static void GoOnBefore(const json::object& oldest, json::object* question) {
-    const std::uint64_t second = CountIn(oldest, "time_us") / 1'000'000;
-    (*question)["until"] = CountIn(*question, "until") == second + 1 ? second : second + 1;
-    (*question)["limit"] = kTracePageMailsMax;
-  }
-
   void Add(VisibleMail one) {
     const json::object& mail = one.mail;
     std::pair key(CountIn(mail, "time_us"), StringIn(mail, "queue_id") + " " + StringIn(mail, "mail_id"));
@@ -136,7 +118,8 @@ class TraceSearch {
 
 json::object VisibleTraces::ToJson() && {
   json::object answer{{"more", has_more}};
-  answer["mails"] = RowsOfVisible(std::move(mails));
+  json::array& rows = answer["mails"].emplace_array();
+  for (VisibleMail& one : mails) rows.push_back(std::move(one.mail));
   if (!silent_nodes.empty()) answer["silent_nodes"] = std::move(silent_nodes);
   return answer;
 }
@@ -147,12 +130,6 @@ Task<Result<VisibleTraces>> FindVisibleTraces(const CommandTable* table, MailVie
   TraceSearch search(table, viewer, request.limit);
   for (json::object& one : questions) CO_RETURN_IF_ERROR(co_await search.Ask(std::move(one)));
   co_return std::move(search).Take();
-}
-
-Task<Result<json::array>> CutQueuedMailsDown(json::array mails, MailViewer* viewer, std::string address) {
-  ASSIGN_OR_CO_RETURN(std::vector<VisibleMail> visible, co_await CutMailsDown(std::move(mails), viewer));
-  std::erase_if(visible, [&address](const VisibleMail& one) { return !IsShownAsQueuedFor(one.mail, address); });
-  co_return RowsOfVisible(std::move(visible));
 }
 
 }  // namespace admin::api

@@ -29,8 +29,4 @@ struct VisibleTraces {
 async::Task<base::Result<VisibleTraces>> FindVisibleTraces(const CommandTable* table, MailViewer* viewer,
                                                            boost::json::object question);
 
-// Cuts the rows of trace.queued for `address` down, and leaves out those that are queued only for hidden recipients.
-async::Task<base::Result<boost::json::array>> CutQueuedMailsDown(boost::json::array mails, MailViewer* viewer,
-                                                                 std::string address);
-
 }  // namespace admin::api

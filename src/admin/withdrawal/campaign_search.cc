@@ -6,6 +6,7 @@
 #include <set>
 
 #include "admin/control/json_values.h"
+#include "admin/trace/trace_query.h"
 #include "async/turn.h"
 #include "campaign/resemblance.h"
 #include "campaign/withdrawal.h"
@@ -65,18 +66,16 @@ class CampaignSearch {
     if (!sample) co_return std::move(found_);
     traits_ = campaign::TraitsOf(*sample, parts()->sketch_of(*sample));
     json::object question = QuestionForSenderOf(first());
-    for (int page = 0; page < kCampaignPagesMax; ++page) {
+    // Giving up would tell a caller who is no administrator of mail that is hidden.
+    for (int page = 0; page < kCampaignPagesMax || !traced_->sees_all(); ++page) {
       ASSIGN_OR_CO_RETURN(const json::object traced, co_await parts()->table->Run("trace.find", question, {}));
       const json::array& entries = ListIn(traced, "mails");
       ASSIGN_OR_CO_RETURN(std::vector<TracedMessage> candidates, co_await FindCandidates(&entries));
       CO_RETURN_IF_ERROR(co_await AddAlike(std::move(candidates)));
       if (found_.has_more || entries.empty() || traced.at("more") != true) co_return std::move(found_);
-      // "until" is in whole seconds, so pages overlap unless one second fills a page.
-      const auto second = static_cast<std::int64_t>(CountIn(entries.back().as_object(), "time_us") / 1'000'000);
-      question["until"] = question["until"] == second + 1 ? second : second + 1;
+      AskForOlderMails(entries.back().as_object(), &question);
     }
-    // For others this would tell of mail that they may not see.
-    found_.has_more = traced_->sees_all();
+    found_.has_more = true;
     co_return std::move(found_);
   }
 

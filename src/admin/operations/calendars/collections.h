@@ -63,6 +63,7 @@ struct CollectionUnshare : OfCollectionGrant {
       "Take a grant on a calendar or an address book away", &kCollectionGrant,
       {{"DELETE", "/accounts/{address}/collections/{kind}/{name}/grants/{user}", kDomainAdmin, kOrOwn}},
       {"{address} {kind} {name} {user}"}};
+  static constexpr std::string_view kShownBy = "collection.list";
   static constexpr Notice kNotice{"{user} has lost rights on your {kind} \"{name}\""};
 };
 
