@@ -107,7 +107,10 @@ class ScriptDelivery::Attempt {
 
   Task<Result<>> Evaluate(bool ignores_site_discard) {
     const queue::Claim* const claim = mail_->claim;
-    ASSIGN_OR_CO_RETURN(auto scripts, co_await world_->runner->ActiveScriptsOf(account_));
+    store::Recipient of_scripts = account_;
+    const mail::Role role = claim->envelope.recipients[mail_->recipient].role;
+    if (mail::RulesOf(role).scripts == mail::RoleRules::Scripts::kSiteOnly) of_scripts.script_revision = 0;
+    ASSIGN_OR_CO_RETURN(auto scripts, co_await world_->runner->ActiveScriptsOf(of_scripts));
     evaluation_.emplace(world_->runner,
                         sieve::Job{.address = mail_->account,
                                    .account = account_,
@@ -300,6 +303,7 @@ class ScriptDelivery::Attempt {
   }
 
   Task<Result<>> FollowUp() {
+    if (copies_.empty() && other_copies_.empty()) follow_ups_->NoteNoCopyKept();
     for (std::size_t i = 0; i < plan_.actions.size(); ++i) {
       if (!remarks_[i].empty()) continue;
       ASSIGN_OR_CO_RETURN(remarks_[i], co_await follow_ups_->Send(&plan_.actions[i]));

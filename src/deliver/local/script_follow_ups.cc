@@ -230,6 +230,12 @@ Task<Result<std::string>> ScriptFollowUps::RedirectOnce(const sieve::Action* act
       if (is_sent) co_return "not sent: already redirected";
     }
   }
+  if (needs_way_back_ && !action->origin.is_site) {
+    std::vector<mail::Recipient>& targets = recipients_of_.at(action);
+    const auto first = std::ranges::find(targets, mail::Role::kAddressee, &mail::Recipient::role);
+    needs_way_back_ = first == targets.end();
+    if (!needs_way_back_) first->role = mail::Role::kForwarded;
+  }
   if (slot < kLastRedirectSlot) {
     CO_RETURN_IF_ERROR(co_await Redirect(slot, recipients_of_.at(action), action->header.get()));
     co_return std::string();

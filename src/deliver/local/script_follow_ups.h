@@ -32,6 +32,8 @@ class ScriptFollowUps {
   async::Task<base::Result<std::string>> ResolveRecipients(const sieve::Action* action);
   // After that: why the action may not send its mail, or an empty text.
   async::Task<base::Result<std::string>> WhyNotForwarded(const sieve::Action* action) const;
+  // Before Send(). The mail then comes back to the account if the first target of its redirects fails.
+  void NoteNoCopyKept() { needs_way_back_ = true; }
   // Returns why nothing was sent after all, or an empty text. Actions that cause no mail are ignored.
   async::Task<base::Result<std::string>> Send(const sieve::Action* action);
   // After Send() for all actions.
@@ -76,6 +78,7 @@ class ScriptFollowUps {
   std::vector<mail::Recipient> further_recipients_;  // Of the redirects that share the last slot.
   const sieve::EditedHeader* further_header_ = nullptr;
   std::uint8_t notifications_ = 0;
+  bool needs_way_back_ = false;
   bool has_kept_original_ = false;  // A hold's copy of a redirect has the mail as it came.
 };
 

@@ -138,12 +138,19 @@ async::Task<void> RemoteCourier::Attempt::Run() {
   } else {
     departures = co_await forwarding->DeparturesOf(&claim_);
   }
-  for (Departure& departure : departures) co_await SendAs(std::move(departure));
-  if (refused_long_sender_.empty()) co_return;
-  // No shorter address of ours could hold the way back for bounces (decision 0112).
-  base::LogInfo("rewritten_sender_too_long", {{"id", claim_.envelope.id}, {"from", claim_.envelope.sender}});
-  Departure again{.sender = claim_.envelope.sender, .recipients = std::exchange(refused_long_sender_, {})};
-  co_await SendAs(std::move(again));
+  for (Departure& departure : departures) {
+    if (const base::Result<> set = co_await bytes_.SetAuthor(departure.author); !set) {
+      for (const std::uint32_t recipient : departure.recipients)
+        Add(OutcomeFor(recipient, {.status = "4.3.0", .words = set.error().message()}));
+      continue;
+    }
+    co_await SendAs(std::move(departure));
+    if (refused_long_sender_.empty()) continue;
+    // No shorter address of ours could hold the way back for bounces (decision 0112).
+    base::LogInfo("rewritten_sender_too_long", {{"id", claim_.envelope.id}, {"from", claim_.envelope.sender}});
+    Departure again{.sender = claim_.envelope.sender, .recipients = std::exchange(refused_long_sender_, {})};
+    co_await SendAs(std::move(again));
+  }
 }
 
 async::Task<void> RemoteCourier::Attempt::SendAs(Departure departure) {

@@ -141,6 +141,7 @@ async::Task<base::Result<>> Bounces::Record(queue::Claim claim, std::vector<queu
       options_.on_unreported(claim, decisions[i]);
     }
     if (is_failed_archive_copy) continue;
+    if (HasFailed(outcomes[i]) && co_await KeepsForwarded(&claim, &decisions[i])) continue;
     const std::optional<mail::DsnAction> action = Settle(claim, outcomes[i], &decisions[i]);
     if (!action.has_value()) continue;
     decisions[i].told = true;
@@ -197,6 +198,21 @@ std::map<std::uint32_t, bool> Bounces::FindArchiveCopies(const queue::Claim& cla
       copies[recipient] = is_archive;
   }
   return copies;
+}
+
+async::Task<bool> Bounces::KeepsForwarded(const queue::Claim* claim, queue::Decision* decision) const {
+  constexpr std::chrono::minutes kRetryAfter{5};
+  if (decision->state != queue::RecipientState::kHeld || !options_.return_to_forwarder) co_return false;
+  const base::Result<bool> is_kept = co_await options_.return_to_forwarder(claim, decision->recipient);
+  if (is_kept && !*is_kept) co_return false;
+  decision->state = is_kept ? queue::RecipientState::kBounced : queue::RecipientState::kWaiting;
+  decision->attempt.hold.reset();
+  if (is_kept) {
+    decision->attempt.answer += "; the mail stays with the account that forwards it";
+  } else {
+    decision->next_attempt = clock_->WallNow() + kRetryAfter;
+  }
+  co_return true;
 }
 
 std::optional<mail::DsnAction> Bounces::Settle(const queue::Claim& claim, const queue::RecipientOutcome& outcome,

@@ -40,6 +40,8 @@ struct NoticesOptions {
       follow_sender{};
   // Who gets the bounces of an alias or a list, and may know its members. Empty or null: nobody.
   std::function<async::Task<std::string>(std::string list)> owner_of{};
+  // As ReturnToForwarder(). May be empty.
+  std::function<async::Task<base::Result<bool>>(const queue::Claim*, std::uint32_t recipient)> return_to_forwarder{};
 };
 
 // Who is told what (docs/design/mail-flow.md, "Bounces"):
@@ -73,6 +75,8 @@ class Bounces {
  private:
   // Returns the claim's archive copies, each with whether its address is still an archive.
   std::map<std::uint32_t, bool> FindArchiveCopies(const queue::Claim& claim) const;
+  // Returns whether the failure needs no bounce, because the mail stays with the account that has forwarded it.
+  async::Task<bool> KeepsForwarded(const queue::Claim* claim, queue::Decision* decision) const;
   // Settles what is told of one recipient, if anything, and notes it in the decision.
   std::optional<mail::DsnAction> Settle(const queue::Claim& claim, const queue::RecipientOutcome& outcome,
                                         queue::Decision* decision) const;

@@ -15,6 +15,7 @@
 #include "base/text.h"
 #include "filter/sender/authentication_results.h"
 #include "filter/sender/dns_name.h"
+#include "filter/sender/forged_sender.h"
 #include "filter/sender/srs.h"
 #include "mail/address/address_domain.h"
 #include "mail/ascii.h"
@@ -89,10 +90,17 @@ async::Task<std::vector<Departure>> Forwarding::DeparturesOf(const queue::Claim*
   std::vector<Departure> departures;
   const bool may_be_rewritten = settings_.rewrites_sender && MustBeRewritten(envelope);
   const std::string forged = settings_.rewrites_sender ? ForgedDomainOf(envelope) : "";
+  // Spam does not get our name.
+  const bool needs_author = settings_.rewrites_sender && claim->cls != mail::Class::kSuspect &&
+                            filter::sender::FailsDmarcIfForwarded(envelope.fields);
   for (const std::uint32_t recipient : claim->recipients) {
     std::string sender = envelope.sender;
-    const bool may_change = may_be_rewritten || !forged.empty();
-    const std::string forwarder = may_change ? ForwarderOf(envelope, envelope.recipients[recipient]) : "";
+    const bool may_change = may_be_rewritten || !forged.empty() || needs_author;
+    std::string forwarder = may_change ? ForwarderOf(envelope, envelope.recipients[recipient]) : "";
+    std::string author =
+        needs_author && !forwarder.empty() ? ForwardingAddressOf(envelope, envelope.recipients[recipient]) : "";
+    // Without a DKIM key only SPF can vouch for the new author, so the sender has the same domain.
+    if (!author.empty()) forwarder = CanonicalDomainOf(author);
     if (!forwarder.empty() && IsOurName(forged, forwarder)) {
       // With any sender of ours SPF would vouch for the forgery at the next server.
       if (IsOurName(CanonicalDomainOf(sender), forwarder)) sender.clear();
@@ -100,9 +108,11 @@ async::Task<std::vector<Departure>> Forwarding::DeparturesOf(const queue::Claim*
       if (secrets_.empty()) co_await EnsureSecret();
       sender = SenderFor(*claim, forwarder);
     }
-    auto departure = std::ranges::find(departures, sender, &Departure::sender);
+    auto departure = std::ranges::find_if(
+        departures, [&](const Departure& other) { return other.sender == sender && other.author == author; });
     if (departure == departures.end()) {
-      departure = departures.insert(departure, {.sender = std::move(sender), .recipients = {}});
+      departure =
+          departures.insert(departure, {.sender = std::move(sender), .recipients = {}, .author = std::move(author)});
     }
     departure->recipients.push_back(recipient);
   }
@@ -145,6 +155,16 @@ std::string Forwarding::ForwarderOf(const mail::Envelope& envelope, const mail::
   if (!is_forwarded) return {};
   // Bounces to a relay domain may go to its own server, which would not know them.
   return book->default_domain().empty() ? relay : book->default_domain();
+}
+
+// ORCPT does not count, because a client could choose by it whose name we sign.
+std::string Forwarding::ForwardingAddressOf(const mail::Envelope& envelope, const mail::Recipient& recipient) const {
+  const bool is_redirect = recipient.sent_to.empty() && !envelope.redirectors.empty();
+  const auto address =
+      mail::Address::Parse(is_redirect ? envelope.redirectors.back() : recipient.sent_to, mail::kStoredAddress);
+  if (!address || !world_.tables()->IsOwnDomain(address->domain)) return {};
+  std::string key = address->CanonicalKey();
+  return envelope.smtputf8 || mail::IsAscii(key) ? key : std::string();
 }
 
 // The day in it is that on which the mail came: a server that puts off unknown senders sees the same one each time.

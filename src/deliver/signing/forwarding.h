@@ -1,5 +1,6 @@
 // Forwarding: mail from outside that an address of ours leads to another server. Its sender's domain does not let us
-// send (SPF), so it leaves with a sender of ours, by which a notice of failure finds back. docs/reference/delivery.md
+// send (SPF), so it leaves with a sender of ours, by which a notice of failure finds back. If the author's DMARC policy
+// would still make that server refuse it, our address also becomes its author. docs/reference/delivery.md
 #pragma once
 
 #include <cstdint>
@@ -39,6 +40,7 @@ struct ForwardingMetrics {
 struct Departure {
   std::string sender;
   std::vector<std::uint32_t> recipients;
+  std::string author{};  // The address of ours for mail::WithForwarderAsAuthor(). Empty: the author stays.
 };
 
 // The queue keeps the sender as it came: who sent a mail hears from us directly what became of it, and only notices of
@@ -84,6 +86,8 @@ class Forwarding {
 
   // The domain of the address of ours that led the mail to this recipient; empty: none did.
   std::string ForwarderOf(const mail::Envelope& envelope, const mail::Recipient& recipient) const;
+  // Returns the address of ours that passes the mail on to this recipient, or an empty text if From cannot name it.
+  std::string ForwardingAddressOf(const mail::Envelope& envelope, const mail::Recipient& recipient) const;
   std::string SenderFor(const queue::Claim& claim, const std::string& forwarder) const;
   bool MustBeRewritten(const mail::Envelope& envelope) const;
   // One of our domains, or one that DMARC may take for the forwarder's.

@@ -99,6 +99,26 @@ TEST_F(ForwardingTest, MailLeavesWithASenderOfTheAddressThatLedItAway) {
   EXPECT_EQ(rewritten_.value(), 5u);
 }
 
+TEST_F(ForwardingTest, OurAddressBecomesTheAuthorOfMailThatWouldFailDmarc) {
+  Forwarding forwarding = Make();
+  queue::Claim claim =
+      ClaimOf(kSender, kStranger, {"ceo@example.test"}, {"aliased@far.test", "redirected@far.test", "who@relay.test"});
+  claim.envelope.fields =
+      "Authentication-Results: mx.test; dmarc=pass header.from=outside.test policy.dmarc=reject\r\n";
+  claim.envelope.redirectors = {"bob@example.test"};
+  claim.envelope.recipients[0].sent_to = "info@second.test";
+  claim.envelope.recipients[0].original = "rfc822;ceo@example.test";
+  const auto authors = [&] {
+    std::vector<std::string> found;
+    for (const Departure& departure : node_.Run(forwarding.DeparturesOf(&claim))) found.push_back(departure.author);
+    return found;
+  };
+  EXPECT_THAT(authors(), ElementsAre("info@second.test", "bob@example.test", ""));
+  EXPECT_THAT(node_.Run(forwarding.DeparturesOf(&claim)).front().sender, EndsWith("@second.test"));
+  claim.cls = mail::Class::kSuspect;
+  EXPECT_THAT(authors(), ::testing::Each(""));
+}
+
 // SPF would pass at the next server, for the very domain that is forged.
 TEST_F(ForwardingTest, MailThatIsForgedInOurNameLeavesWithNoSenderOfOurs) {
   Forwarding forwarding = Make();

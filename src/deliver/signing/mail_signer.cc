@@ -113,6 +113,14 @@ async::Task<Result<std::string>> MailSigner::Sign(const queue::Claim* claim, smt
   co_return fields;
 }
 
+async::Task<Result<std::string>> MailSigner::SignAsForwarder(const queue::Claim* claim, smtp::LeavingMail* mail) {
+  if (world_.keys->is_empty()) co_return std::string();
+  ASSIGN_OR_CO_RETURN(std::string fields,
+                      co_await Make(&claim->envelope, Way{.forwarder = {}, .has_our_author = true}, mail));
+  if (!fields.empty()) world_.signed_mails->Add();
+  co_return fields;
+}
+
 bool MailSigner::IsOurs(const mail::Envelope& envelope) const {
   return !envelope.auth_account.empty() || envelope.client_ip.empty() || world_.is_trusted(envelope.client_ip);
 }
@@ -143,7 +151,7 @@ async::Task<Result<std::string>> MailSigner::Make(const mail::Envelope* envelope
 
 MailSigner::Pen MailSigner::PenFor(const mail::Envelope& envelope, const Way& way, const std::string& header) const {
   const bool begins_here = IsOurs(envelope) && (!way.may_be_forwarded || mail::BeginsHere(header));
-  if (begins_here) return PenOfSigners(envelope, header);
+  if (begins_here || way.has_our_author) return PenOfSigners(envelope, header);
   return way.forwarder.empty() ? nullptr : PenOfSealer(way.forwarder, envelope.fields);
 }
 

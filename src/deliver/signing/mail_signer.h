@@ -51,6 +51,8 @@ class MailSigner {
 
   // The fields to go in front of the mail; empty: it goes unsigned. Errors: those of `mail`, kBusy.
   async::Task<base::Result<std::string>> Sign(const queue::Claim* claim, smtp::LeavingMail* mail);
+  // The same for a forwarded mail whose author has been replaced by an address of ours (Departure::author).
+  async::Task<base::Result<std::string>> SignAsForwarder(const queue::Claim* claim, smtp::LeavingMail* mail);
   // Whether the mail is from one of our users, from a trusted client or from this node.
   bool IsOurs(const mail::Envelope& envelope) const;
 
@@ -69,6 +71,7 @@ class MailSigner {
   struct Way {
     std::string forwarder;  // The domain that seals it; empty: none does.
     bool may_be_forwarded = false;
+    bool has_our_author = false;
   };
   class Making;
 

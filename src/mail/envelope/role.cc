@@ -23,7 +23,7 @@ constexpr std::array<RoleRules, std::to_underlying(kLastRole) + 1> kRules{{
     {"policy_copy",       true,  true,  true,  kMayNotSend, false,      false},
     {"team_sent_copy",    true,  true,  true,  kNone,       false,      false},
     {"forwarded",         false, false, false, kAll,        true,       true},
-    {"returned",          false, false, false, kMayNotSend, true,       true},
+    {"returned",          false, false, false, kSiteOnly,   true,       true},
 }};
 // clang-format on
 

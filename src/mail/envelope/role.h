@@ -23,7 +23,7 @@ enum class Role : std::uint8_t {
 inline constexpr Role kLastRole = Role::kReturned;
 
 struct RoleRules {
-  enum class Scripts : std::uint8_t { kNone, kMayNotSend, kAll };
+  enum class Scripts : std::uint8_t { kNone, kSiteOnly, kMayNotSend, kAll };
 
   std::string_view name;  // In commands and the API.
   // A copy that fails is held for an administrator. Otherwise it bounces or is dropped, as the sender has asked.

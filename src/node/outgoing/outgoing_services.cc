@@ -15,6 +15,7 @@
 #include "deliver/local/archive_copies.h"
 #include "deliver/local/list_courier.h"
 #include "deliver/local/queued_hold_copies.h"
+#include "deliver/reports/refused_forwards.h"
 #include "lists/post_watch.h"
 #include "mail/address/address.h"
 #include "node/accounts/account_service.h"
@@ -120,6 +121,15 @@ async::Task<base::Result<std::optional<std::string>>> FollowSender(Node::Parts* 
   co_return address;
 }
 
+async::Task<base::Result<bool>> ReturnRefusedForward(Node::Parts* parts, const queue::Claim* claim,
+                                                     std::uint32_t recipient) {
+  return deliver::ReturnToForwarder({.queue = parts->queue.get(),
+                                     .mail = parts->mail.get(),
+                                     .clock = parts->world.clock,
+                                     .tables = parts->smtp_services.addresses},
+                                    claim, recipient);
+}
+
 async::Task<std::string> FindOwnerOfList(Node::Parts* parts, std::string list) {
   const auto address = mail::Address::Parse(list, mail::kStoredAddress);
   if (!address) co_return std::string();
@@ -179,7 +189,8 @@ base::Result<> MakeOutgoing(Node::Parts* parts) {
                               .on_unreported = std::bind_front(&ArchiveWatch::Observe, parts->health->archives()),
                               .metrics = AddNoticeMetrics(&parts->metrics),
                               .follow_sender = std::bind_front(FollowSender, parts),
-                              .owner_of = std::bind_front(FindOwnerOfList, parts)});
+                              .owner_of = std::bind_front(FindOwnerOfList, parts),
+                              .return_to_forwarder = std::bind_front(ReturnRefusedForward, parts)});
   // A test's own stays.
   if (parts->world.resolver == nullptr) {
     parts->reloader.Add("dns", [parts](const NodeConfig& effective) { return PrepareDns(parts, effective); });
