@@ -21,8 +21,9 @@ std::vector<queue::RecipientOutcome> RejectCopiesOfSentMail(const queue::Claim& 
   std::vector<queue::RecipientOutcome> outcomes;
   for (const std::uint32_t recipient : claim.recipients) {
     if (!mail::RulesOf(claim.envelope.recipients[recipient].role).is_bound_to_account) continue;
-    outcomes.push_back({recipient, queue::Outcome::kRejected,
-                        "5.1.2 a copy of sent mail is not relayed, and this domain is no longer local"});
+    outcomes.push_back(
+        queue::RecipientOutcome::Own(recipient, queue::Outcome::kRejected, "5.1.2",
+                                     "a copy of sent mail is not relayed, and this domain is no longer local"));
   }
   return outcomes;
 }

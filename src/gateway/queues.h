@@ -33,6 +33,8 @@ class Queues {
   async::Task<base::Result<std::optional<queue::QueuedMail>>> Show(queue::QueueId id) const;
   // By this node's copy, unless that has moved away.
   std::optional<queue::QueuedMail> ShowOwn(queue::QueueId id) const;
+  // The newest form of attempts that all nodes can read.
+  mail::Form FormToShow() const { return queue_->FormToWrite(); }
   async::Task<base::Result<std::string>> ReadBody(queue::QueueId id, std::uint64_t offset, std::uint64_t size) const;
   // Its destinations are those of the node that has most.
   async::Task<queue::QueueStatus> Status(Missing* missing) const;

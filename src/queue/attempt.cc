@@ -13,10 +13,11 @@ namespace {
 
 // What the numbers and flags of an attempt, and those of an action, take at most.
 constexpr std::size_t kAttemptOverheadBytes = 24;
-constexpr std::size_t kActionOverheadBytes = 12;
+constexpr std::size_t kActionOverheadBytes = 14;
 
 std::size_t BytesOf(const Action& action) {
-  return kActionOverheadBytes + action.target.size() + action.detail.size() + action.rule.size() + action.result.size();
+  return kActionOverheadBytes + action.target.size() + action.detail.size() + action.rule.size() + action.place.size() +
+         action.result.size();
 }
 
 std::string_view SectionOf(ActionKind kind) {
@@ -37,33 +38,57 @@ std::string EffectOf(const Action& action) {
       break;
   }
   std::string text(ToString(action.kind));
-  if (!action.target.empty()) text += " " + action.target;
+  if (action.kind == ActionKind::kFileInto) {
+    text += fmt::format(" \"{}\"", action.target);
+  } else if (!action.target.empty()) {
+    text += " " + action.target;
+  }
   if (!action.detail.empty()) text += " " + action.detail;
   return text;
 }
 
-std::string Describe(const Action& action, Reader reader) {
+std::string Describe(const Action& action) {
   std::string text = EffectOf(action);
-  const bool hides_rule = action.is_of_site && reader != Reader::kAdministrator;
-  if (!action.rule.empty()) text += fmt::format(" ({})", hides_rule ? "a rule of the site" : action.rule);
+  if (!action.rule.empty()) {
+    text += fmt::format(" (rule \"{}\", {})", action.rule, action.place);
+  } else if (!action.place.empty()) {
+    text += fmt::format(" ({})", action.place);
+  }
   if (!action.result.empty()) text += " " + action.result;
   std::ranges::replace(text, '{', '(');
   std::ranges::replace(text, '}', ')');
   return text;
 }
 
-void AppendActions(const Attempt& attempt, Reader reader, std::string* text) {
+void AppendActions(const Attempt& attempt, std::string* text) {
   std::string_view open;
   for (const Action& action : attempt.actions) {
     const std::string_view section = SectionOf(action.kind);
     if (section != open && !open.empty()) text->push_back('}');
-    text->append(section == open ? "; " : section).append(Describe(action, reader));
+    text->append(section == open ? "; " : section).append(Describe(action));
     open = section;
   }
   if (!open.empty() && !attempt.is_cut) text->push_back('}');
   // In a section of scripts, because that is what a node of an older release hides from senders.
   if (attempt.actions_left_out > 0)
     *text += fmt::format("{}{} more actions are left out}}", words::kScriptSection, attempt.actions_left_out);
+}
+
+std::string Line(const Attempt& attempt) {
+  std::string text;
+  if (attempt.cause == Cause::kForgedSender) text += words::kForgedSender;
+  if (attempt.failed_copy == FailedCopy::kArchive) text += words::kArchiveCopy;
+  if (attempt.failed_copy == FailedCopy::kSentMail) text += words::kSentCopy;
+  text += attempt.answer;
+  AppendActions(attempt, &text);
+  std::ranges::replace_if(text, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; }, ' ');
+  return text;
+}
+
+template <class Enum, std::size_t kCount>
+std::string_view NameIn(const std::array<std::string_view, kCount>& names, Enum value) {
+  static_assert(kCount == static_cast<std::size_t>(LastOf(Enum())) + 1);
+  return names.at(static_cast<std::size_t>(value));
 }
 
 }  // namespace
@@ -98,7 +123,7 @@ std::optional<Hold> Attempt::HoldIn(std::string_view encoded) {
 }
 
 void Attempt::FitInto(std::size_t bytes_max) {
-  std::size_t bytes = kAttemptOverheadBytes + status.size() + answer.size();
+  std::size_t bytes = kAttemptOverheadBytes + status.size() + answer.size() + account.size();
   for (const Action& action : actions) bytes += BytesOf(action);
   for (const bool drops_refused : {false, true}) {
     for (std::size_t i = actions.size(); i-- > 0 && bytes > bytes_max;) {
@@ -116,23 +141,44 @@ void Attempt::FitInto(std::size_t bytes_max) {
   answer = fmt::format("{}... ({} bytes are left out)", answer.substr(0, kept), answer.size() - kept);
 }
 
+Attempt SeenBy(Attempt attempt, Reader reader) {
+  if (reader == Reader::kSender) {
+    if (attempt.filing != Filing::kNone) return {.status = "2.0.0", .answer = "2.0.0 delivered"};
+    attempt.actions.clear();
+    attempt.actions_left_out = 0;
+    attempt.is_cut = false;
+  }
+  for (Action& action : attempt.actions) {
+    if (!action.is_of_site || reader == Reader::kAdministrator) continue;
+    action.rule.clear();
+    action.place = "a script of the site";
+  }
+  return attempt;
+}
+
 std::string Render(const Attempt& attempt, Reader reader) {
-  std::string text;
-  if (attempt.cause == Cause::kForgedSender) text += words::kForgedSender;
-  if (attempt.failed_copy == FailedCopy::kArchive) text += words::kArchiveCopy;
-  if (attempt.failed_copy == FailedCopy::kSentMail) text += words::kSentCopy;
-  text += reader == Reader::kSender && attempt.filing != Filing::kUsual ? kDeliveredAnswer : attempt.answer;
-  if (reader != Reader::kSender) AppendActions(attempt, reader, &text);
-  std::ranges::replace_if(text, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; }, ' ');
-  return text;
+  if (reader != Reader::kAdministrator) return Line(SeenBy(attempt, reader));
+  return Line(attempt);
 }
 
 std::string_view ToString(ActionKind kind) {
-  static constexpr auto kNames =
-      std::to_array<std::string_view>({"keep", "fileinto", "redirect", "discard", "reject", "vacation", "notify",
-                                       "failure", "text", "warning", "calendar"});
-  static_assert(kNames.size() == static_cast<std::size_t>(LastOf(ActionKind())) + 1);
-  return kNames.at(static_cast<std::size_t>(kind));
+  return NameIn(std::to_array<std::string_view>({"keep", "fileinto", "redirect", "discard", "reject", "vacation",
+                                                 "notify", "failure", "text", "warning", "calendar"}),
+                kind);
+}
+
+std::string_view ToString(Filing filing) {
+  return NameIn(std::to_array<std::string_view>({"", "junk", "discarded", "inbox", "actions"}), filing);
+}
+
+std::string_view ToString(Cause cause) {
+  return NameIn(std::to_array<std::string_view>({"", "script_limit", "forged_sender", "loop", "automatic", "spam",
+                                                 "unverified", "non_member", "moderated"}),
+                cause);
+}
+
+std::string_view ToString(FailedCopy copy) {
+  return NameIn(std::to_array<std::string_view>({"", "archive", "sent_mail"}), copy);
 }
 
 }  // namespace queue

@@ -22,7 +22,7 @@ namespace queue {
 // The enumerations of this file are stored as numbers: never renumber.
 enum class ActionKind : std::uint8_t {
   kKeep = 0,
-  kFileInto = 1,  // The target is the folder, quoted as in a script.
+  kFileInto = 1,  // The target is the folder.
   kRedirect = 2,  // The target is the address.
   kDiscard = 3,
   kReject = 4,
@@ -39,18 +39,25 @@ struct Action {
   ActionKind kind = ActionKind::kKeep;
   std::string target{};
   std::string detail{};
-  std::string rule{};       // Names the rule and the line of the script. Empty: none has caused it.
+  std::string rule{};       // The name of the rule that has caused it, if that has one.
+  std::string place{};      // The script and its line, "main:4".
   std::string result{};     // What became of it, unless it was done as it stands.
   bool is_refused = false;  // It was not done, and `result` says why.
   bool is_of_site = false;  // The rule is one of a site script.
   friend bool operator==(const Action&, const Action&) = default;
   friend auto Fields(base::Of<Action> auto& v) {
-    return std::tie(v.kind, v.target, v.detail, v.rule, v.result, v.is_refused, v.is_of_site);
+    return std::tie(v.kind, v.target, v.detail, v.rule, v.place, v.result, v.is_refused, v.is_of_site);
   }
 };
 
 // Where a copy for one of our mailboxes has gone.
-enum class Filing : std::uint8_t { kUsual = 0, kJunk = 1, kDiscarded = 2 };
+enum class Filing : std::uint8_t {
+  kNone = 0,  // No mailbox of ours has taken it.
+  kJunk = 1,
+  kDiscarded = 2,
+  kInbox = 3,
+  kByActions = 4,
+};
 
 // Why a recipient waits or is held, where more than its status or its Hold is needed to say that.
 enum class Cause : std::uint8_t {
@@ -73,7 +80,7 @@ constexpr ActionKind LastOf(ActionKind /*any*/) {
   return ActionKind::kCalendar;
 }
 constexpr Filing LastOf(Filing /*any*/) {
-  return Filing::kDiscarded;
+  return Filing::kByActions;
 }
 constexpr Cause LastOf(Cause /*any*/) {
   return Cause::kModeratedList;
@@ -93,7 +100,8 @@ struct Attempt {
   std::string status{};             // RFC 3463, "5.1.1". Empty: there is none.
   std::string answer{};             // One line, which begins with its status or reply code if it has one.
   bool is_remote = false;           // The answer is the reply of another server.
-  Filing filing = Filing::kUsual;
+  Filing filing = Filing::kNone;
+  std::string account{};  // Whose mailbox that is, if the recipient has another address.
   Cause cause = Cause::kNone;
   FailedCopy failed_copy = FailedCopy::kNone;
   std::vector<Action> actions{};
@@ -116,8 +124,8 @@ struct Attempt {
 
   friend bool operator==(const Attempt&, const Attempt&) = default;
   friend auto Fields(base::Of<Attempt> auto& v) {
-    return std::tie(v.hold, v.released_from, v.status, v.answer, v.is_remote, v.filing, v.cause, v.failed_copy,
-                    v.actions, v.actions_left_out, v.is_cut);
+    return std::tie(v.hold, v.released_from, v.status, v.answer, v.is_remote, v.filing, v.account, v.cause,
+                    v.failed_copy, v.actions, v.actions_left_out, v.is_cut);
   }
 };
 
@@ -125,18 +133,21 @@ struct Attempt {
 using mail::Form;
 
 enum class Reader : std::uint8_t {
-  kSender,         // Sees no action. A discard and a delivery to Junk look like any delivery.
+  kSender,         // Sees no action, and all that a mailbox has taken looks alike, even what it has discarded.
   kRecipient,      // Sees the actions, but not the names of the site's scripts and rules.
   kAdministrator,  // Sees everything.
 };
 
-// Returns the attempt as one line of printable text.
+// Returns what the reader may know of the attempt.
+Attempt SeenBy(Attempt attempt, Reader reader);
+
+// Returns that as one line of printable text.
 std::string Render(const Attempt& attempt, Reader reader);
 
-// The answer of a mailbox whose scripts have handled the mail.
-inline constexpr std::string_view kDeliveredAnswer = "2.0.0 delivered";
-
-// Returns the word for an action in scripts and in the API.
+// Return the words of the API, which are empty for kNone.
 std::string_view ToString(ActionKind kind);
+std::string_view ToString(Filing filing);
+std::string_view ToString(Cause cause);
+std::string_view ToString(FailedCopy copy);
 
 }  // namespace queue

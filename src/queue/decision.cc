@@ -28,6 +28,7 @@ Attempt RecipientOutcome::ToAttempt() const {
           .answer = answer,
           .is_remote = !remote_mta.empty(),
           .filing = filing,
+          .account = account,
           .cause = cause,
           .failed_copy = hold == Hold::kFailedArchiveCopy ? FailedCopy::kArchive : FailedCopy::kNone,
           .actions = actions};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <string_view>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -42,6 +43,17 @@ void Log(const Claim& claim, const RecipientOutcome& outcome, std::string_view s
 }
 
 }  // namespace
+
+RecipientOutcome OutcomeOfMailbox(std::uint32_t recipient, mail::Class cls, std::string account) {
+  std::string answer(AnswerOfMailbox(cls));
+  if (!account.empty()) answer += " of " + account;
+  return {.recipient = recipient,
+          .outcome = Outcome::kDelivered,
+          .answer = std::move(answer),
+          .status = "2.0.0",
+          .filing = cls == mail::Class::kSuspect ? Filing::kJunk : Filing::kInbox,
+          .account = std::move(account)};
+}
 
 void LogDelivery(const Claim& claim, const RecipientOutcome& outcome, base::WallTime now) {
   Log(claim, outcome, StatusOf(outcome.outcome), now);

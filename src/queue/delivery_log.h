@@ -20,5 +20,7 @@ void LogExpiry(const Claim& claim, const Decision& decision, base::WallTime now)
 constexpr std::string_view AnswerOfMailbox(mail::Class cls) {
   return cls == mail::Class::kSuspect ? "2.0.0 delivered to the mailbox for junk" : "2.0.0 delivered to the mailbox";
 }
+// Returns the outcome with that answer. `account` is the mailbox's, if the recipient has another address.
+RecipientOutcome OutcomeOfMailbox(std::uint32_t recipient, mail::Class cls, std::string account = {});
 
 }  // namespace queue

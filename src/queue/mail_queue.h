@@ -110,7 +110,8 @@ struct RecipientOutcome {
   Handover handover = Handover::kDelivered;  // Of kDelivered only.
   std::optional<Hold> hold{};                // Of kQuarantined only, which needs it.
   Cause cause = Cause::kNone;
-  Filing filing = Filing::kUsual;
+  Filing filing = Filing::kNone;
+  std::string account{};  // See Attempt.
   std::vector<Action> actions{};
 
   // Returns an outcome in our own words, which are shown behind the status.

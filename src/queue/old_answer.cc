@@ -16,7 +16,8 @@ constexpr std::size_t kBytesMax = 200;
 constexpr std::string_view kCutMark = "...";
 
 constexpr std::string_view kGaveUp = "gave up after ";
-constexpr std::string_view kInJunk = "2.0.0 delivered to the mailbox for junk";
+constexpr std::string_view kInMailbox = "2.0.0 delivered to the mailbox";
+constexpr std::string_view kByActions = "2.0.0 delivered";
 constexpr std::string_view kDiscarded = "2.0.0 discarded";
 constexpr std::string_view kOverScriptLimit = "4.7.1 delayed by sieve.recipients_per_hour";
 constexpr std::string_view kWithdrawn = "withdrawn by an administrator";
@@ -63,23 +64,52 @@ void ReadStatus(std::string_view text, Attempt* attempt) {
   if (is_status) attempt->status = word;
 }
 
-// The part has the form `redirect a@b.example (main:4) not sent: why`.
+// Reads what follows the target: `\Seen (rule "News", main:4) not sent: why`. A place without a rule stays in the
+// detail.
+void ReadRest(std::string_view rest, Action* action) {
+  const std::size_t refusal = std::min(rest.find(" not sent"), rest.find(" kept instead"));
+  if (refusal != std::string_view::npos) {
+    action->is_refused = true;
+    action->result = rest.substr(refusal + 1);
+    rest = rest.substr(0, refusal);
+  }
+  std::string_view after = rest;
+  const std::string_view before = TakeUntil(" (rule \"", &after);
+  const std::string_view rule = TakeUntil("\", ", &after);
+  const std::size_t end = after.find(')');
+  const bool ends_well =
+      end != std::string_view::npos && (end + 1 == after.size() || (after[end + 1] == ' ' && !action->is_refused));
+  if (!rule.empty() && ends_well) {
+    action->rule = rule;
+    action->place = after.substr(0, end);
+    if (end + 1 < after.size()) action->result = after.substr(end + 2);
+    rest = before;
+  }
+  TakePrefix(" ", &rest);
+  action->detail = rest;
+}
+
 Action ReadScriptAction(std::string_view part) {
-  if (TakePrefix(words::kFailure, &part)) return {.kind = ActionKind::kFailure, .detail = std::string(part)};
-  std::string_view rest = part;
-  const std::string_view verb = TakeUntil(" ", &rest);
+  if (TakePrefix(words::kFailure, &part))
+    return {.kind = ActionKind::kFailure, .detail = std::string(part), .is_refused = true};
+  const std::string_view verb = part.substr(0, part.find(' '));
   for (const ActionKind kind : {ActionKind::kKeep, ActionKind::kFileInto, ActionKind::kRedirect, ActionKind::kDiscard,
                                 ActionKind::kReject, ActionKind::kVacation, ActionKind::kNotify}) {
     if (verb != ToString(kind)) continue;
     Action action{.kind = kind};
-    if (kind == ActionKind::kRedirect || kind == ActionKind::kNotify) action.target = TakeUntil(" ", &rest);
-    const std::size_t refusal = std::min({rest.size(), rest.find("not sent"), rest.rfind("kept instead")});
-    action.is_refused = refusal < rest.size() && (refusal == 0 || rest[refusal - 1] == ' ');
-    if (action.is_refused) {
-      action.result = rest.substr(refusal);
-      rest = rest.substr(0, refusal == 0 ? 0 : refusal - 1);
+    std::string_view rest = part.substr(verb.size());
+    if (kind == ActionKind::kFileInto) {
+      // A folder was quoted without escapes, and one with "; " in its name has been divided.
+      if (!TakePrefix(" \"", &rest)) break;
+      const std::size_t end = rest.contains("\" ") ? rest.find("\" ") : rest.size() - 1;
+      if (rest.empty() || rest[end] != '"') break;
+      action.target = rest.substr(0, end);
+      rest.remove_prefix(end + 1);
+    } else if ((kind == ActionKind::kRedirect || kind == ActionKind::kNotify) && TakePrefix(" ", &rest)) {
+      action.target = rest.substr(0, rest.find(' '));
+      rest.remove_prefix(action.target.size());
     }
-    action.detail = rest;
+    ReadRest(rest, &action);
     return action;
   }
   return {.kind = ActionKind::kScriptText, .detail = std::string(part)};
@@ -131,11 +161,18 @@ void ReadSections(std::string_view text, Attempt* attempt) {
   }
 }
 
+void ReadFiling(Attempt* attempt) {
+  std::string_view text = attempt->answer;
+  if (text == kDiscarded && !attempt->actions.empty()) attempt->filing = Filing::kDiscarded;
+  if (text == kByActions && !attempt->actions.empty()) attempt->filing = Filing::kByActions;
+  if (!TakePrefix(kInMailbox, &text)) return;
+  attempt->filing = TakePrefix(" for junk", &text) ? Filing::kJunk : Filing::kInbox;
+  if (TakePrefix(" of ", &text)) attempt->account = text;
+}
+
 void ReadCause(Attempt* attempt) {
   std::string_view text = attempt->answer;
   if (attempt->cause == Cause::kNone && text.starts_with(kOverScriptLimit)) attempt->cause = Cause::kScriptLimit;
-  if (text.starts_with(kInJunk)) attempt->filing = Filing::kJunk;
-  if (text == kDiscarded && !attempt->actions.empty()) attempt->filing = Filing::kDiscarded;
   if (text.starts_with(kApprovedPost)) attempt->NoteRelease(Hold::kModerator);
   if (!TakePrefix(kWaitingPost, &text)) return;
   const auto* const known = std::ranges::find(kPostWords, text, &PostWords::text);
@@ -185,12 +222,19 @@ Attempt ReadOldAnswer(std::string_view answer, const OldRecipient& recipient) {
   } else {
     ReadSections(answer, &attempt);
   }
+  ReadFiling(&attempt);
   ReadCause(&attempt);
   if (recipient.state == RecipientState::kHeld) {
     attempt.hold = HoldOf(attempt, recipient);
   } else if (const std::optional<Hold> named = HoldInWords(attempt.answer); named && recipient.was_released) {
     attempt.NoteRelease(*named);
   }
+  return attempt;
+}
+
+Attempt ReadOldTraceAnswer(std::string_view answer) {
+  Attempt attempt = ReadOldAnswer(answer, {});
+  attempt.hold = HoldInWords(attempt.answer);
   return attempt;
 }
 

@@ -23,6 +23,9 @@ struct OldRecipient {
 // Translates the sentence. Text that was cut off stays as it is.
 Attempt ReadOldAnswer(std::string_view answer, const OldRecipient& recipient);
 
+// Translates a sentence in the answer of trace.find, whose recipient may have been released or removed since.
+Attempt ReadOldTraceAnswer(std::string_view answer);
+
 // Returns the sentence that a node of an older release understands.
 std::string WriteOldAnswer(const Attempt& attempt, RecipientState state);
 

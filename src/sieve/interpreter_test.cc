@@ -69,9 +69,9 @@ TEST(SieveInterpreter, ActionsNameTheirScriptLineAndRule) {
         "\n# rule:[First]\nif false {} else {\n fileinto \"a\"; }\nfileinto \"b\";\n# rule:[Rest]\ninclude \"x\";"},
        {"x", "\ndiscard;"}}));
   ASSERT_EQ(plan.actions.size(), 3u);
-  EXPECT_EQ(Describe(plan.actions[0]), R"(fileinto "a" (rule "First", main:4))");
-  EXPECT_EQ(Describe(plan.actions[1]), R"(fileinto "b" (main:5))");
-  EXPECT_EQ(Describe(plan.actions[2]), R"(discard (rule "Rest", x:2))");
+  EXPECT_EQ(Describe(plan.actions[0].origin), R"(rule "First", main:4)");
+  EXPECT_EQ(Describe(plan.actions[1].origin), R"(main:5)");
+  EXPECT_EQ(Describe(plan.actions[2].origin), R"(rule "Rest", x:2)");
 }
 
 TEST(SieveInterpreter, IncludesShareOnlyGlobalVariables) {

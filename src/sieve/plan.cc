@@ -48,10 +48,6 @@ std::string DescribeEffect(const Action& action) {
   return std::visit(EffectText(), action.what);
 }
 
-std::string Describe(const Action& action) {
-  return WithOrigin(DescribeEffect(action) + (action.header ? " with an edited header" : ""), action.origin);
-}
-
 std::string Describe(const Failure& failure) {
   return WithOrigin(failure.message, failure.origin);
 }

@@ -105,10 +105,9 @@ struct Plan {
   const Action* FinalDiscard() const;
 };
 
-// For people, on one line: `fileinto "Work" \Seen`, `rule "Boss", main:4`, and both together.
+// For people, on one line: `rule "Boss", main:4`, `fileinto "Work" \Seen`, and a failure with its origin.
 std::string Describe(const Origin& origin);
 std::string DescribeEffect(const Action& action);
-std::string Describe(const Action& action);
 std::string Describe(const Failure& failure);
 
 }  // namespace sieve

@@ -8,6 +8,7 @@
 #include <functional>
 #include <initializer_list>
 #include <map>
+#include <optional>
 #include <ranges>
 #include <string>
 #include <string_view>
@@ -19,9 +20,9 @@
 
 #include "admin/control/json_values.h"
 #include "admin/queue/queue_json.h"
+#include "admin/trace/attempt_json.h"
 #include "admin/trace/trace_json.h"
 #include "console/mail_preview.h"
-#include "deliver/local/script_note.h"
 #include "mail/header/warnings.h"
 
 namespace admin {
@@ -49,22 +50,23 @@ void AddWarningsOf(const mail::Verdict& verdict, json::object* row) {
   if (!names.empty()) (*row)["warnings"] = std::move(names);
 }
 
-// What stands between `before` and the next `after`; empty if that is not there.
-std::string TextBetween(std::string_view text, std::string_view before, std::string_view after) {
-  const std::size_t found = text.find(before);
-  if (found == std::string_view::npos) return {};
-  text.remove_prefix(found + before.size());
-  return std::string(text.substr(0, text.find_first_of(after)));
+// Names the rule that has filed the mail into the row's folder.
+void AddRule(const queue::Attempt& attempt, json::object* row) {
+  const std::string folder = StringIn(*row, "folder");
+  const auto filed = std::ranges::find_if(attempt.actions, [&folder](const queue::Action& action) {
+    return action.kind == queue::ActionKind::kFileInto && action.target == folder && !action.is_refused;
+  });
+  if (filed == attempt.actions.end()) return;
+  if (row->at("state") == "delivered") (*row)["state"] = "filed";
+  (*row)["rule"] = JsonText(filed->rule);
 }
 
-// The rule that has filed the mail into this folder, by the note of its script: `fileinto "Lists" (rule "News", ...`.
-void AddRule(std::string_view answer, json::object* row) {
-  const std::string action = fmt::format("fileinto \"{}\"", StringIn(*row, "folder"));
-  const std::size_t found = answer.find(action);
-  if (found == std::string_view::npos) return;
-  if (row->at("state") == "delivered") (*row)["state"] = "filed";
-  const std::string_view note = answer.substr(found + action.size());
-  (*row)["rule"] = TextBetween(note.substr(0, note.find(';')), "(rule \"", "\"");
+std::string_view StateOfHold(std::optional<queue::Hold> hold) {
+  using enum queue::Hold;
+  if (hold == kModerator) return "moderated";
+  if (hold == kWithdrawn) return "withdrawn";
+  if (hold == kFilter) return "quarantined";
+  return hold == kUnbounceable || hold == kFailedCopy || hold == kFailedArchiveCopy ? "failed" : "held";
 }
 
 bool IsWithdrawnFrom(const json::object& mail, const std::string& address) {
@@ -77,15 +79,19 @@ bool IsWithdrawnFrom(const json::object& mail, const std::string& address) {
   return in_force > 0;
 }
 
-std::string_view StateOfRecipient(std::string_view now) {
+std::string_view StateOfRecipient(const json::object& recipient) {
+  const std::string now = StringIn(recipient, "now");
   if (now == "waiting" || now == "claimed") return "sending";
-  if (now == "held" || now == "bounced" || now == "removed") return now;
+  if (now == "held") return StateOfHold(AttemptIn(recipient).hold);
+  if (now == "bounced") return "bounced";
+  if (now == "removed") return "removed";
   return now == "delivered" || now == "discarded" ? "sent" : "accepted";
 }
 
 // Of all recipients, the one that the sender has to know about.
 int UrgencyOf(std::string_view state) {
-  constexpr std::array<std::string_view, 6> kRising{"sent", "accepted", "removed", "bounced", "held", "sending"};
+  constexpr auto kRising = std::to_array<std::string_view>(
+      {"sent", "accepted", "removed", "withdrawn", "bounced", "failed", "moderated", "quarantined", "held", "sending"});
   return static_cast<int>(std::ranges::find(kRising, state) - kRising.begin());
 }
 
@@ -104,7 +110,7 @@ std::string_view GroupOfState(std::string_view state) {
   if (is_one_of({"delivered", "filed", "forwarded", "arriving"})) return "delivered";
   if (is_one_of({"trash", "deleted", "discarded", "expired", "removed", "withdrawn"})) return "deleted";
   if (is_one_of({"refused", "deferred"})) return "refused";
-  return is_one_of({"own", "sent", "sending", "accepted", "bounced", "held"}) ? "sent" : "";
+  return is_one_of({"own", "sent", "sending", "accepted", "bounced", "held", "moderated", "failed"}) ? "sent" : "";
 }
 
 }  // namespace
@@ -192,7 +198,7 @@ void Whereabouts::AddTraced(const std::vector<api::VisibleMail>& mails) {
 }
 
 void Whereabouts::AddIncoming(const json::object& mail, const json::object& recipient) {
-  const std::string answer = StringIn(recipient, "answer");
+  const queue::Attempt attempt = AttemptIn(recipient);
   const std::string id = StringIn(mail, "mail_id");
   const bool was_swept = std::ranges::any_of(
       mail.at("events").as_array(), [](const json::value& event) { return event.at("event") == "moved_to_junk"; });
@@ -200,7 +206,7 @@ void Whereabouts::AddIncoming(const json::object& mail, const json::object& reci
   for (Row& row : rows_) {
     if (id.empty() || row.mail_id != id) continue;
     is_listed = true;
-    AddRule(answer, &row.json);
+    AddRule(attempt, &row.json);
     if (was_swept && row.json.at("state") == "junk") row.json.emplace("reasons", json::array{"reported"});
   }
   // The lists of deleted and of quarantined mail have no mail ids.
@@ -215,13 +221,13 @@ void Whereabouts::AddIncoming(const json::object& mail, const json::object& reci
     return Add({.json = RowOfTrace(mail, "withdrawn"), .micros = mail.at("time_us").to_number<std::int64_t>()});
   if (is_listed || FindAlike(mail, may_be_it) != nullptr) return;
 
-  const std::string target = answer.contains(deliver::kScriptNoteStart) ? TextBetween(answer, "redirect ", " ;}") : "";
-  const std::map<std::string, std::string_view> states{{"waiting", "arriving"},    {"claimed", "arriving"},
-                                                       {"held", "held"},           {"bounced", "refused"},
-                                                       {"discarded", "discarded"}, {"removed", "removed"}};
+  const std::string target = fmt::format("{}", fmt::join(attempt.SentRedirects(), ", "));
+  const std::map<std::string, std::string_view> states{
+      {"waiting", "arriving"}, {"claimed", "arriving"},    {"held", StateOfHold(attempt.hold)},
+      {"bounced", "refused"},  {"discarded", "discarded"}, {"removed", "removed"}};
   json::object row = RowOfTrace(mail, target.empty() ? "gone" : "forwarded");
   if (states.contains(now)) row["state"] = states.at(now);
-  if (!target.empty()) row["detail"] = target;
+  if (!target.empty()) row["detail"] = JsonText(target);
   if (now == "waiting" || now == "bounced") row["detail"] = ShownText(recipient, "answer");
   Add({.json = std::move(row), .micros = mail.at("time_us").to_number<std::int64_t>()});
 }
@@ -232,9 +238,8 @@ void Whereabouts::AddOutgoing(const json::object& mail) {
   for (const json::value& value : mail.at("recipients").as_array()) {
     const json::object& recipient = value.as_object();
     addresses.push_back(ShownText(recipient, "address"));
-    const std::string now = StringIn(recipient, "now");
-    if (UrgencyOf(StateOfRecipient(now)) <= UrgencyOf(StringIn(row, "state"))) continue;
-    row["state"] = StateOfRecipient(now);
+    if (UrgencyOf(StateOfRecipient(recipient)) <= UrgencyOf(StringIn(row, "state"))) continue;
+    row["state"] = StateOfRecipient(recipient);
     const std::string answer = ShownText(recipient, "answer");
     row["detail"] = answer.empty() ? addresses.back() : fmt::format("{}: {}", addresses.back(), answer);
     row.erase("next_attempt");

@@ -9,8 +9,8 @@
 #include "accounts/site.h"
 #include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
+#include "admin/trace/attempt_json.h"
 #include "admin/trace/trace_json.h"
-#include "lists/moderation.h"
 
 namespace admin {
 namespace {
@@ -26,7 +26,7 @@ constexpr std::uint32_t kAuditEntriesPerPage = 50;
 constexpr int kAuditPagesMax = 100;
 
 bool SaysPostWaits(const json::value& recipient) {
-  return StringIn(recipient.as_object(), "answer").starts_with(lists::kWaitingAnswer);
+  return AttemptIn(recipient.as_object()).hold == queue::Hold::kModerator;
 }
 
 // Newest first. Their targets are the list and the queue id.
@@ -79,8 +79,9 @@ Task<Result<>> NameModeratorsOf(gateway::Client* mail, json::object* traced) {
     named["accounts"] = JsonTexts(std::vector{list});
     named["by"] = JsonText(own->actor);
     for (json::value& row : traced->at("recipients").as_array()) {
-      if (!is_release && SaysPostWaits(row) && StringIn(row.as_object(), "now") == "removed")
-        row.as_object()["answer"] = lists::kRejectedAnswer;
+      if (is_release || !SaysPostWaits(row) || StringIn(row.as_object(), "now") != "removed") continue;
+      SetAttempt({.answer = "rejected by a moderator"}, mail::Form::kTyped, &row.as_object());
+      row.as_object()["rejected"] = true;
     }
   }
   co_return Result<>();

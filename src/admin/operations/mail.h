@@ -10,7 +10,7 @@ namespace admin::op {
 
 inline constexpr std::size_t kFolderBytesMax = 4096;  // The store has the real limit.
 inline constexpr Type kWhereabouts = OneOf("delivered|filed|junk|trash|own|deleted|discarded|expired|quarantined|held|"
-    "arriving|deferred|refused|removed|forwarded|gone|not_found|accepted|sending|sent|bounced|withdrawn");
+    "arriving|deferred|refused|removed|forwarded|gone|not_found|accepted|sending|sent|bounced|withdrawn|moderated|failed");
 inline constexpr std::string_view kWhereaboutsGroups = "delivered|junk|quarantined|deleted|refused|sent";
 inline constexpr Shape kFoundMail{"FoundMail", {{kWhereabouts, {"state"}}, {kText, {"time", "from", "subject"}},
     {Optional(kText), {"to", "folder", "rule", "detail", "next_attempt", "deleted", "queue_id"}},

@@ -191,11 +191,24 @@ struct QuarantineDelete : OfQuarantined {
 inline constexpr std::size_t kTracedBytesMax = 320;
 inline constexpr Type kFate =
     OneOf("waiting|claimed|held|delivered|bounced|discarded|removed|expired|expanded|unknown");
+inline constexpr Shape kOutcomeAction{"OutcomeAction", {
+    {OneOf("keep|fileinto|redirect|discard|reject|vacation|notify|failure|text|warning|calendar"), {"kind"}},
+    {Optional(kText), {"target"}, "A folder, an address, or the reason of a warning"},
+    {Optional(kText), {"detail", "rule", "place", "result"}}, {Optional(kBool), {"refused", "of_site"}}}};
+inline constexpr Shape kOutcome{"Outcome", {{kText, {"text"}, "The answer without the actions"},
+    {Optional(kText), {"status", "account"}}, {Optional(kBool), {"remote", "cut"}}, {Optional(kHeldFor), {"hold"}},
+    {Optional(OneOf("junk|discarded|inbox|actions")), {"filing"}},
+    {Optional(OneOf("script_limit|forged_sender|loop|automatic|spam|unverified|non_member|moderated")), {"cause"}},
+    {Optional(OneOf("archive|sent_mail")), {"failed_copy"}}, {Optional(List(kOutcomeAction)), {"actions"}},
+    {Optional(kInteger), {"actions_left_out"}}}};
 inline constexpr Shape kTracedRecipient{"TracedRecipient", {{kText, {"address"}}, {kInteger, {"attempts"}},
     {Optional(kFate), {"now"}}, {Optional(kText), {"original", "answer", "ended", "destination", "next_attempt"}},
+    {Optional(kHeldFor), {"hold"}}, {Optional(kOutcome), {"outcome"}, "The answer as values"},
+    {Optional(kBool), {"rejected"}, "A moderator has removed it"},
     {Optional(kInteger), {"next_in_seconds"}}}, &kPause};
 inline constexpr Shape kAttempt{"Attempt", {{kFate, {"state"}},
     {Optional(kText), {"relay", "tls", "answer", "next_attempt"}}, {Optional(kBool), {"sender_told"}},
+    {Optional(kHeldFor), {"hold"}}, {Optional(kOutcome), {"outcome"}, "The answer as values"},
     {Optional(kInteger), {"next_in_seconds"}}}, &kAddress};
 inline constexpr Shape kTracedEvent{"TracedEvent", {{kText, {"time"}}, {kInteger, {"time_us"}},
     {OneOf("attempt|hold|release|release_by_user|requeue|reclass|judged|expire|remove|moved_to_junk|withdrawn|"

@@ -11,7 +11,7 @@
 #include "admin/control/json_values.h"
 #include "admin/queue/queue_json.h"
 #include "admin/queue/queue_selection.h"
-#include "deliver/local/script_note.h"
+#include "admin/trace/attempt_json.h"
 #include "mail/text/text.h"
 #include "queue/delivery_log.h"
 
@@ -35,7 +35,7 @@ struct RecipientFate {
   RecipientState state = RecipientState::kWaiting;
   bool removed = false;
   std::uint32_t attempts = 0;
-  std::string answer;
+  queue::Attempt last;
   std::optional<base::WallTime> ended_at;  // Unless it goes on.
 };
 
@@ -91,7 +91,7 @@ void Follow(const Outcome& outcome, base::WallTime at, std::vector<RecipientFate
     if (std::exchange(fate.removed, false)) fate.ended_at.reset();
     if (queue::IsOver(fate.state)) fate.ended_at = at;
     fate.attempts += 1;
-    fate.answer = queue::Render(recipient.attempt, queue::Reader::kAdministrator);
+    fate.last = recipient.attempt;
   }
 }
 
@@ -101,7 +101,7 @@ std::vector<RecipientFate> FatesOf(const TracedMail& mail, const Arrival& arriva
     begin.state = RecipientState::kDelivered;
     begin.ended_at = mail.arrival->time;
     // Else it is in the INBOX.
-    if (arrival.cls == mail::Class::kSuspect) begin.answer = queue::AnswerOfMailbox(arrival.cls);
+    if (arrival.cls == mail::Class::kSuspect) begin.last = queue::OutcomeOfMailbox(0, arrival.cls).ToAttempt();
   }
   if (arrival.queued && arrival.cls == mail::Class::kHeld) begin.state = RecipientState::kHeld;
   std::vector<RecipientFate> fates(arrival.recipients.size(), begin);
@@ -118,9 +118,8 @@ void AddTime(base::WallTime time, json::object* out) {
 }
 
 // What an alias or a script throws away has an end of its own: it is in no mailbox.
-std::string_view StateOf(const std::string& address, RecipientState state, std::string_view answer) {
-  const bool is_discarded = address == kDiscardAddress || (answer.starts_with(deliver::kDiscardedByScript) &&
-                                                           answer.contains(deliver::kScriptNoteStart));
+std::string_view StateOf(const std::string& address, RecipientState state, const queue::Attempt& attempt) {
+  const bool is_discarded = address == kDiscardAddress || attempt.filing == queue::Filing::kDiscarded;
   return state == RecipientState::kDelivered && is_discarded ? "discarded" : ToString(state);
 }
 
@@ -128,17 +127,22 @@ void AddText(std::string_view name, std::string_view text, json::object* out) {
   if (!text.empty()) (*out)[name] = JsonText(text);
 }
 
-json::object ToJson(const Outcome::Recipient& recipient, const Arrival* arrival, base::WallTime at) {
+void AddHold(const queue::Attempt& attempt, json::object* out) {
+  if (attempt.hold.has_value()) (*out)["hold"] = ToString(*attempt.hold);
+}
+
+json::object ToJson(const Outcome::Recipient& recipient, const Arrival* arrival, base::WallTime at, mail::Form form) {
   json::object out;
   const bool is_known = arrival != nullptr && recipient.recipient < arrival->recipients.size();
   out["address"] = is_known ? JsonText(arrival->recipients[recipient.recipient].address)
                             : JsonText("recipient " + std::to_string(recipient.recipient + 1));
-  out["state"] = is_known ? StateOf(arrival->recipients[recipient.recipient].address, recipient.state,
-                                    queue::Render(recipient.attempt, queue::Reader::kAdministrator))
-                          : ToString(recipient.state);
+  out["state"] = is_known
+                     ? StateOf(arrival->recipients[recipient.recipient].address, recipient.state, recipient.attempt)
+                     : ToString(recipient.state);
   AddText("relay", recipient.relay, &out);
   AddText("tls", recipient.cipher, &out);
-  AddText("answer", queue::Render(recipient.attempt, queue::Reader::kAdministrator), &out);
+  SetAttempt(recipient.attempt, form, &out);
+  AddHold(recipient.attempt, &out);
   if (recipient.told) out["sender_told"] = true;
   if (recipient.state == RecipientState::kWaiting) {
     out["next_attempt"] = JsonTime(recipient.next_attempt);
@@ -148,7 +152,7 @@ json::object ToJson(const Outcome::Recipient& recipient, const Arrival* arrival,
   return out;
 }
 
-json::object ToJson(const Event& event, const Arrival* arrival) {
+json::object ToJson(const Event& event, const Arrival* arrival, mail::Form form) {
   json::object out;
   AddTime(event.time, &out);
   if (const auto* const control = std::get_if<Control>(&event.what); control != nullptr) {
@@ -161,7 +165,7 @@ json::object ToJson(const Event& event, const Arrival* arrival) {
   out["event"] = "attempt";
   json::array recipients;
   for (const Outcome::Recipient& recipient : outcome.recipients) {
-    recipients.push_back(ToJson(recipient, arrival, event.time));
+    recipients.push_back(ToJson(recipient, arrival, event.time, form));
   }
   out["recipients"] = std::move(recipients);
   if (outcome.notice != replog::Index(0)) {
@@ -171,12 +175,15 @@ json::object ToJson(const Event& event, const Arrival* arrival) {
 }
 
 // Of a recipient that the queue still has.
-void AddWait(const queue::RecipientStatus& recipient, base::WallTime now, json::object* out) {
+void AddWait(const queue::RecipientStatus& recipient, base::WallTime now, mail::Form form, json::object* out) {
   if (recipient.state == RecipientState::kBounced && StringIn(*out, "now") == "removed") return;
   if (!queue::IsOver(recipient.state)) out->erase("ended");
-  (*out)["now"] = ToString(recipient.state);
+  (*out)["now"] = StateOf(recipient.address, recipient.state, recipient.last);
   AddText("destination", recipient.destination, out);
-  AddText("answer", queue::Render(recipient.last, queue::Reader::kAdministrator), out);
+  // A snapshot may have shortened the attempt of a mail to many, and the history has not.
+  const bool is_in_history = queue::IsOver(recipient.state) && out->contains("ended");
+  if (!is_in_history && !recipient.last.answer.empty()) SetAttempt(recipient.last, form, out);
+  AddHold(recipient.last, out);
   if (recipient.state != RecipientState::kWaiting) return;
   (*out)["next_attempt"] = JsonTime(recipient.next_attempt);
   const auto wait = std::chrono::duration_cast<std::chrono::seconds>(recipient.next_attempt - now);
@@ -184,18 +191,18 @@ void AddWait(const queue::RecipientStatus& recipient, base::WallTime now, json::
   AddPause(recipient, now, out);
 }
 
-json::object ToJson(const Arrival::Recipient& recipient, const RecipientFate& fate) {
+json::object ToJson(const Arrival::Recipient& recipient, const RecipientFate& fate, mail::Form form) {
   json::object out;
   out["address"] = JsonText(recipient.address);
   AddText("original", recipient.original, &out);
   out["attempts"] = fate.attempts;
-  AddText("answer", fate.answer, &out);
+  SetAttempt(fate.last, form, &out);
   if (fate.removed) {
     out["now"] = "removed";
   } else {
     // It is not in the queue: its end was lost, or it was not kept.
     out["now"] =
-        queue::IsOver(fate.state) ? StateOf(recipient.address, fate.state, fate.answer) : std::string_view("unknown");
+        queue::IsOver(fate.state) ? StateOf(recipient.address, fate.state, fate.last) : std::string_view("unknown");
   }
   if (fate.ended_at.has_value()) out["ended"] = JsonTime(*fate.ended_at);
   return out;
@@ -228,7 +235,8 @@ void AddArrival(const Event& event, const Arrival& arrival, json::object* out) {
   }
 }
 
-json::array Recipients(const TracedMail& mail, const std::optional<queue::QueuedMail>& queued, base::WallTime now) {
+json::array Recipients(const TracedMail& mail, const std::optional<queue::QueuedMail>& queued, base::WallTime now,
+                       mail::Form form) {
   json::array out;
   const Arrival* const arrival = mail.arrival.has_value() ? mail.arrival->arrival() : nullptr;
   const std::vector<RecipientFate> fates = arrival == nullptr ? std::vector<RecipientFate>() : FatesOf(mail, *arrival);
@@ -236,16 +244,16 @@ json::array Recipients(const TracedMail& mail, const std::optional<queue::Queued
   for (std::size_t i = 0; i < count; ++i) {
     json::object row;
     if (arrival != nullptr) {
-      row = ToJson(arrival->recipients[i], fates[i]);
+      row = ToJson(arrival->recipients[i], fates[i], form);
     } else {
       row["address"] = JsonText(queued->recipients[i].address);
       row["attempts"] = queued->recipients[i].attempts;
     }
     if (arrival != nullptr && !arrival->removal.empty()) {
       row["now"] = "expired";
-      row["answer"] = JsonText(arrival->removal);
+      SetAttempt({.answer = arrival->removal}, form, &row);
     }
-    if (queued.has_value() && i < queued->recipients.size()) AddWait(queued->recipients[i], now, &row);
+    if (queued.has_value() && i < queued->recipients.size()) AddWait(queued->recipients[i], now, form, &row);
     out.push_back(std::move(row));
   }
   return out;
@@ -254,6 +262,7 @@ json::array Recipients(const TracedMail& mail, const std::optional<queue::Queued
 }  // namespace
 
 json::object ToJson(const TracedMail& mail, const gateway::Queues& queues, base::WallTime now) {
+  const mail::Form form = queues.FormToShow();
   json::object out;
   const Event& first = mail.arrival.has_value() ? *mail.arrival : mail.events.front();
   const Arrival* const arrival = first.arrival();
@@ -261,9 +270,9 @@ json::object ToJson(const TracedMail& mail, const gateway::Queues& queues, base:
   const std::optional<queue::QueuedMail> queued = id.has_value() ? queues.ShowOwn(*id) : std::nullopt;
   if (id.has_value()) out["queue_id"] = JsonText(id->ToString());
   if (arrival != nullptr) AddArrival(first, *arrival, &out);
-  out["recipients"] = Recipients(mail, queued, now);
+  out["recipients"] = Recipients(mail, queued, now, form);
   json::array events;
-  for (const Event& event : mail.events) events.push_back(ToJson(event, arrival));
+  for (const Event& event : mail.events) events.push_back(ToJson(event, arrival, form));
   out["events"] = std::move(events);
   if (mail.has_more_events) out["more_events"] = true;
   return out;

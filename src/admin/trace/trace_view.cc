@@ -12,12 +12,11 @@
 #include "accounts/archive/domain_archives.h"
 #include "accounts/site.h"
 #include "admin/control/json_values.h"
+#include "admin/trace/attempt_json.h"
 #include "admin/trace/trace_json.h"
 #include "async/turn.h"
-#include "deliver/local/script_note.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
-#include "queue/delivery_log.h"
 
 namespace admin::api {
 namespace {
@@ -68,10 +67,12 @@ std::set<std::string> ArchivesOfMail(const routing::AddressBook& book, const std
 // Somebody else's folders and rules are private, and a discard looks like a delivery, as in a DSN.
 void HideFiling(const std::set<std::string>& seen, json::value* value) {
   json::object& row = value->as_object();
-  if (seen.contains(AddressOfRow(*value))) return;
-  const std::string answer = StringIn(row, "answer");
-  if (const std::string plain = deliver::WithoutScriptNote(answer); plain != answer) row["answer"] = plain;
-  if (answer.starts_with(queue::AnswerOfMailbox(mail::Class::kSuspect))) row["answer"] = deliver::kDeliveredByScript;
+  queue::Attempt attempt = AttemptIn(row);
+  if (seen.contains(AddressOfRow(*value)))
+    return SetAttempt(SeenBy(std::move(attempt), queue::Reader::kRecipient), mail::Form::kTyped, &row);
+  // A mail that went to the INBOX without the queue has no answer, and must not differ from one that went to Junk.
+  if (attempt.answer.empty() && StringIn(row, "now") == "delivered") attempt.filing = queue::Filing::kInbox;
+  SetAttempt(SeenBy(std::move(attempt), queue::Reader::kSender), mail::Form::kTyped, &row);
   for (const std::string_view name : {"now", "state"}) {
     if (StringIn(row, name) == "discarded") row[name] = "delivered";
   }

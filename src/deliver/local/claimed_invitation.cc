@@ -2,11 +2,8 @@
 
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/checked_clock.h"
 #include "base/log.h"
-#include "deliver/local/script_note.h"
 #include "filter/reputation/known_identity.h"
 #include "mail/header/warnings.h"
 #include "mail/mime/calendar_part.h"
@@ -114,9 +111,9 @@ Task<Result<scheduling::Receipt>> ClaimedInvitation::Receive(const queue::Claim*
 void ClaimedInvitation::Explain(queue::RecipientOutcome* outcome) const {
   if (outcome->outcome != queue::Outcome::kDelivered) return;
   const auto note = notes_.find(outcome->recipient);
-  outcome->answer +=
-      fmt::format("{}{}}}", kCalendarNoteStart,
-                  note != notes_.end() ? note->second : "not applied, the account keeps no copy of the mail");
+  outcome->actions.push_back(
+      {.kind = queue::ActionKind::kCalendar,
+       .detail = note != notes_.end() ? note->second : "not applied, the account keeps no copy of the mail"});
 }
 
 }  // namespace deliver

@@ -25,7 +25,8 @@ TEST_F(ClaimedInvitationTest, ATemporaryFailureDefersOnlyYoungMail) {
   EXPECT_TRUE(bed_.node().Run(invitation.Apply(&claim, 0, std::string(kAlice))));
   queue::RecipientOutcome outcome{0, queue::Outcome::kDelivered, "2.0.0"};
   invitation.Explain(&outcome);
-  EXPECT_EQ(outcome.answer, "2.0.0 {calendar: not applied, an error of the server}");
+  EXPECT_EQ(queue::Render(outcome.ToAttempt(), queue::Reader::kAdministrator),
+            "2.0.0 {calendar: not applied, an error of the server}");
 }
 
 TEST_F(ClaimedInvitationTest, AMailIsNotFiledUnseenAfterOneFailedRead) {
@@ -38,7 +39,8 @@ TEST_F(ClaimedInvitationTest, AMailIsNotFiledUnseenAfterOneFailedRead) {
   std::vector<queue::RecipientOutcome> outcomes;
   for (int attempt = 0; attempt < 2; ++attempt) bed_.node().Run(courier.Deliver(claim, &outcomes));
   EXPECT_EQ(outcomes.at(0).outcome, queue::Outcome::kRetryLater) << outcomes.at(0).answer;
-  EXPECT_THAT(outcomes.at(1).answer, testing::HasSubstr("{calendar: "));
+  EXPECT_THAT(queue::Render(outcomes.at(1).ToAttempt(), queue::Reader::kAdministrator),
+              testing::HasSubstr("{calendar: "));
 }
 
 }  // namespace

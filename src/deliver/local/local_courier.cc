@@ -55,7 +55,7 @@ std::size_t CopiesAtOnce(const queue::Claim& claim, const ClaimedBytes& bytes) {
 
 // Whatever fails is ours and passes: promise 2.
 queue::RecipientOutcome OutcomeOfFailure(std::uint32_t recipient, const base::Error& error) {
-  return {recipient, queue::Outcome::kRetryLater, "4.3.0 " + error.message()};
+  return queue::RecipientOutcome::Own(recipient, queue::Outcome::kRetryLater, "4.3.0", error.message());
 }
 
 bool IsMissing(const base::Error& error) {
@@ -76,8 +76,8 @@ std::string PrefixFor(const queue::Claim& claim, std::uint32_t recipient, const 
 
 queue::RecipientOutcome OutcomeOfDiscard(const queue::Claim& claim, std::uint32_t recipient) {
   const std::string alias = OriginalName(claim.envelope.recipients[recipient]);
-  return {recipient, queue::Outcome::kDelivered,
-          alias.empty() ? "2.0.0 discarded by an alias" : "2.0.0 discarded by the alias " + alias};
+  return queue::RecipientOutcome::Own(recipient, queue::Outcome::kDelivered, "2.0.0",
+                                      alias.empty() ? "discarded by an alias" : "discarded by the alias " + alias);
 }
 
 // Of one recipient whose mail went several ways: what is left to do counts, then what succeeded. A mailbox that has the
@@ -247,8 +247,8 @@ async::Task<bool> LocalCourier::FollowOwner(const LocalClaim* claim, Stop* stop,
   if (address) {
     stop->account = *address;
   } else {
-    outcomes->push_back({stop->recipient, queue::Outcome::kRejected,
-                         "5.1.1 the account that this mail was accepted for has been removed"});
+    outcomes->push_back(queue::RecipientOutcome::Own(stop->recipient, queue::Outcome::kRejected, "5.1.1",
+                                                     "the account that this mail was accepted for has been removed"));
   }
   co_return address.has_value();
 }
@@ -391,11 +391,9 @@ async::Task<std::optional<queue::RecipientOutcome>> LocalCourier::RunScripts(con
                                              .bytes = claim->bytes});
   if (outcome) co_return *std::move(outcome);
   const bool is_full = outcome.error().code() == base::Errc::kOverQuota;
-  if (!is_full) failed_at_[mailboxes_->PartitionOf(stop.account)] = clock_->SteadyNow();
-  queue::RecipientOutcome failure = OutcomeOfFailure(stop.recipient, outcome.error());
-  if (is_full) failure = co_await OutcomeOfFull(claim, stop);
-  scripts_->KeepRelease(claim->id, &failure);
-  co_return failure;
+  if (is_full) co_return co_await OutcomeOfFull(claim, stop);
+  failed_at_[mailboxes_->PartitionOf(stop.account)] = clock_->SteadyNow();
+  co_return OutcomeOfFailure(stop.recipient, outcome.error());
 }
 
 bool LocalCourier::MayHaveScripts(const queue::Claim& claim, const std::string& account,
@@ -416,11 +414,9 @@ LocalCourier::Stops LocalCourier::AddOutcomes(const queue::Claim& claim, const S
     } else if (std::ranges::find(*full, i) != full->end()) {
       without_room.push_back(stops[i]);
     } else {
-      std::string answer(queue::AnswerOfMailbox(claim.cls));
       const std::string& account = stops[i].account;
-      if (account != claim.envelope.recipients[recipient].address && !mail::IsShardAddress(account))
-        answer += " of " + account;
-      outcomes->push_back({recipient, queue::Outcome::kDelivered, std::move(answer)});
+      const bool is_other = account != claim.envelope.recipients[recipient].address && !mail::IsShardAddress(account);
+      outcomes->push_back(queue::OutcomeOfMailbox(recipient, claim.cls, is_other ? account : std::string()));
     }
   }
   return without_room;
@@ -429,13 +425,13 @@ LocalCourier::Stops LocalCourier::AddOutcomes(const queue::Claim& claim, const S
 async::Task<queue::RecipientOutcome> LocalCourier::OutcomeOfFull(const queue::Claim* claim, Stop stop) const {
   const std::uint32_t recipient = stop.recipient;
   if (co_await mailboxes_->AskIsTooLarge(stop.account, claim->body.size_bytes + stop.prefix.size())) {
-    co_return queue::RecipientOutcome{recipient, queue::Outcome::kRejected,
-                                      "5.2.3 the mail is larger than the mailbox's whole quota"};
+    co_return queue::RecipientOutcome::Own(recipient, queue::Outcome::kRejected, "5.2.3",
+                                           "the mail is larger than the mailbox's whole quota");
   }
   if (options_.when_full == store::WhenFull::kReject) {
-    co_return queue::RecipientOutcome{recipient, queue::Outcome::kRejected, "5.2.2 the mailbox is full"};
+    co_return queue::RecipientOutcome::Own(recipient, queue::Outcome::kRejected, "5.2.2", "the mailbox is full");
   }
-  co_return queue::RecipientOutcome{recipient, queue::Outcome::kRetryLater, "4.2.2 the mailbox is full"};
+  co_return queue::RecipientOutcome::Own(recipient, queue::Outcome::kRetryLater, "4.2.2", "the mailbox is full");
 }
 
 async::Task<void> LocalCourier::ServeMissing(const LocalClaim* claim, Stops* stops,
@@ -476,7 +472,8 @@ async::Task<queue::RecipientOutcome> LocalCourier::DeliverToAll(const LocalClaim
   for (const routing::Destination& destination : destinations) {
     std::string address = destination.address.ToString();
     if (destination.is_discard()) {
-      outcomes.push_back({recipient, queue::Outcome::kDelivered, "2.0.0 discarded by an alias"});
+      outcomes.push_back(
+          queue::RecipientOutcome::Own(recipient, queue::Outcome::kDelivered, "2.0.0", "discarded by an alias"));
     } else if (!destination.is_local() || MayHaveScripts(*claim, destination.account, address)) {
       // Scripts need a recipient of their own in the queue, for their outcome and for the mail that they cause.
       elsewhere.push_back(destination);
@@ -500,7 +497,7 @@ async::Task<queue::RecipientOutcome> LocalCourier::DeliverToAll(const LocalClaim
   if (!elsewhere.empty() && !waits) {
     const auto sent = co_await SendOn(claim, recipient, std::move(elsewhere));
     outcomes.push_back(
-        sent ? queue::RecipientOutcome{recipient, queue::Outcome::kDelivered, "2.0.0 forwarded by an alias"}
+        sent ? queue::RecipientOutcome::Own(recipient, queue::Outcome::kDelivered, "2.0.0", "forwarded by an alias")
              : OutcomeOfFailure(recipient, sent.error()));
   }
   co_return Merge(std::move(outcomes));
@@ -535,9 +532,10 @@ queue::RecipientOutcome LocalCourier::OutcomeOfNobody(const queue::Claim& claim,
   const std::string& address = claim.envelope.recipients[recipient].address;
   const auto since = served_since_.find(mail::DomainOf(address));
   if (claim.queued_at < (since == served_since_.end() ? started_at_ : since->second)) {
-    return {recipient, queue::Outcome::kRetryLater, "4.1.1 there is no such account yet"};
+    return queue::RecipientOutcome::Own(recipient, queue::Outcome::kRetryLater, "4.1.1",
+                                        "there is no such account yet");
   }
-  return {recipient, queue::Outcome::kRejected, "5.1.1 there is no such account"};
+  return queue::RecipientOutcome::Own(recipient, queue::Outcome::kRejected, "5.1.1", "there is no such account");
 }
 
 void LocalCourier::SetOptions(LocalCourierOptions options) {
@@ -593,7 +591,8 @@ async::Task<void> LocalCourier::FileSentCopy(const LocalClaim* claim, Stop stop,
   }
   const base::Result<> filed = co_await File(claim, stop, *std::move(filing));
   if (filed) {
-    outcomes->push_back({stop.recipient, queue::Outcome::kDelivered, "2.0.0 filed in the team's Sent folder"});
+    outcomes->push_back(queue::RecipientOutcome::Own(stop.recipient, queue::Outcome::kDelivered, "2.0.0",
+                                                     "filed in the team's Sent folder"));
   } else if (filed.error().code() == base::Errc::kOverQuota) {
     outcomes->push_back(co_await OutcomeOfFull(claim, stop));
   } else {

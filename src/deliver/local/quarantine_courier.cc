@@ -37,25 +37,20 @@ async::Task<void> QuarantineCourier::Deliver(queue::Claim claim, std::vector<que
 }
 
 async::Task<queue::RecipientOutcome> QuarantineCourier::Release(const queue::Claim* claim, std::uint32_t recipient) {
-  queue::RecipientOutcome outcome{.recipient = recipient, .outcome = queue::Outcome::kRetryLater};
+  using queue::Outcome;
+  using queue::RecipientOutcome;
   const base::Result<bool> is_automatic = co_await IsAutomatic(claim);
-  if (!is_automatic) {
-    outcome.answer = "4.3.0 " + is_automatic.error().message();
-    co_return outcome;
-  }
-  base::Result<> released;
-  if (!*is_automatic) released = co_await releases_->Release(*ReleaseAddressOf(*claim, recipient));
-  if (released) {
-    outcome.outcome = queue::Outcome::kDelivered;
-    outcome.answer =
-        *is_automatic ? "2.0.0 an automatic reply releases nothing" : "2.0.0 the quarantined mail is released";
-    co_return outcome;
-  }
+  if (!is_automatic)
+    co_return RecipientOutcome::Own(recipient, Outcome::kRetryLater, "4.3.0", is_automatic.error().message());
+  if (*is_automatic)
+    co_return RecipientOutcome::Own(recipient, Outcome::kDelivered, "2.0.0", "an automatic reply releases nothing");
+  const base::Result<> released = co_await releases_->Release(*ReleaseAddressOf(*claim, recipient));
+  if (released)
+    co_return RecipientOutcome::Own(recipient, Outcome::kDelivered, "2.0.0", "the quarantined mail is released");
   const base::Errc code = released.error().code();
-  const bool is_final = code == base::Errc::kNotFound || code == base::Errc::kDenied;
-  if (is_final) outcome.outcome = queue::Outcome::kRejected;
-  outcome.answer = (is_final ? "5.7.1 " : "4.3.0 ") + released.error().message();
-  co_return outcome;
+  if (code == base::Errc::kNotFound || code == base::Errc::kDenied)
+    co_return RecipientOutcome::Own(recipient, Outcome::kRejected, "5.7.1", released.error().message());
+  co_return RecipientOutcome::Own(recipient, Outcome::kRetryLater, "4.3.0", released.error().message());
 }
 
 // RFC 3834 §5. Such as that of somebody who is on holiday.

@@ -9,13 +9,11 @@
 
 #include <fmt/format.h>
 
-#include "base/utf8.h"
 #include "deliver/local/outside_marking.h"
+#include "deliver/local/script_actions.h"
 #include "deliver/local/script_follow_ups.h"
-#include "deliver/local/script_note.h"
 #include "deliver/local/script_sending.h"
 #include "deliver/local/warned_filing.h"
-#include "deliver/quarantine/quarantine.h"
 #include "mail/address/archive_shard.h"
 #include "mail/address/spam_trap.h"
 #include "mail/shared_names.h"
@@ -37,17 +35,12 @@ using base::Result;
 using MaybeOutcome = std::optional<queue::RecipientOutcome>;
 
 constexpr int kAttemptsWithChangedScriptMax = 3;
-constexpr std::string_view kReleasedFromScript = "released from quarantine";
 
 // Only a release from a site script's quarantine gets past that script. One from the spam filter's, which users can
 // do themselves, does not.
 bool WasReleasedFromScript(const queue::MailQueue& queue, queue::QueueId id, std::uint32_t recipient) {
   const std::optional<queue::QueuedMail> queued = queue.Show(id);
-  if (!queued) return false;
-  const queue::RecipientStatus& status = queued->recipients[recipient];
-  const std::string& answer = status.last.answer;
-  return status.was_released && (answer.starts_with(held::kQuarantinedByScript) ||
-                                 answer.ends_with(ScriptNote({std::string(kReleasedFromScript)})));
+  return queued && queued->recipients[recipient].last.WasReleasedFrom(queue::Hold::kSiteScript);
 }
 
 store::Flags StoredFlagsOf(const std::vector<std::string>& names) {
@@ -95,7 +88,7 @@ class ScriptDelivery::Attempt {
     if (!IsQuarantined()) CO_RETURN_IF_ERROR(co_await FollowUp());
     if (!IsQuarantined() && !HasFiledOriginal(files)) CO_RETURN_IF_ERROR(co_await follow_ups_->KeepReceived());
     queue::RecipientOutcome outcome = MakeOutcome();
-    if (outcome.outcome == queue::Outcome::kDelivered) warned_.Explain(&outcome.answer);
+    if (outcome.outcome == queue::Outcome::kDelivered) warned_.Explain(&outcome);
     co_return outcome;
   }
 
@@ -137,7 +130,7 @@ class ScriptDelivery::Attempt {
   }
 
   Task<Result<>> PlaceCopies() {
-    remarks_.resize(plan_.actions.size());
+    for (const sieve::Action& action : plan_.actions) done_.push_back(ActionOf(action));
     for (std::size_t i = 0; i < plan_.actions.size(); ++i) {
       const sieve::Action& action = plan_.actions[i];
       if (std::holds_alternative<sieve::Store>(action.what)) {
@@ -171,9 +164,14 @@ class ScriptDelivery::Attempt {
     co_return Result<>();
   }
 
+  void Refuse(std::size_t action, std::string result) {
+    done_[action].is_refused = true;
+    done_[action].result = std::move(result);
+  }
+
   // The mail of a `redirect` must not vanish.
   void LeaveOut(std::size_t action, std::string_view why) {
-    remarks_[action] = "not sent: " + std::string(why);
+    Refuse(action, "not sent: " + std::string(why));
     if (std::holds_alternative<sieve::Redirect>(plan_.actions[action].what)) copies_.emplace_back();
   }
 
@@ -204,8 +202,8 @@ class ScriptDelivery::Attempt {
       const bool is_usual = folder->name == store::kInbox && mail_->claim->cls != mail::Class::kSuspect;
       AddCopy(mail_->account, action, {store::MailboxId(folder->id), StoredFlagsOf(store.flags)}, is_usual);
     }
-    if (folder->id == 0 && mail_->claim->cls == mail::Class::kSuspect) remarks_[action] = "in Junk";
-    if (folder->id != 0 && folder->name != store.folder) remarks_[action] = "in " + sieve::Quoted(folder->name);
+    if (folder->id == 0 && mail_->claim->cls == mail::Class::kSuspect) done_[action].result = "in Junk";
+    if (folder->id != 0 && folder->name != store.folder) done_[action].result = fmt::format("in \"{}\"", folder->name);
     co_return Result<>();
   }
 
@@ -264,7 +262,7 @@ class ScriptDelivery::Attempt {
   void KeepInstead(std::size_t action, std::string why) {
     const bool keeps = !std::holds_alternative<sieve::Notify>(plan_.actions[action].what);
     plan_.failures.push_back({std::move(why), plan_.actions[action].origin});
-    remarks_[action] = keeps ? "kept instead" : "not sent";
+    Refuse(action, keeps ? "kept instead" : "not sent");
     if (keeps) copies_.emplace_back();
   }
 
@@ -305,8 +303,9 @@ class ScriptDelivery::Attempt {
   Task<Result<>> FollowUp() {
     if (copies_.empty() && other_copies_.empty()) follow_ups_->NoteNoCopyKept();
     for (std::size_t i = 0; i < plan_.actions.size(); ++i) {
-      if (!remarks_[i].empty()) continue;
-      ASSIGN_OR_CO_RETURN(remarks_[i], co_await follow_ups_->Send(&plan_.actions[i]));
+      if (done_[i].is_refused) continue;
+      ASSIGN_OR_CO_RETURN(std::string refusal, co_await follow_ups_->Send(&plan_.actions[i]));
+      if (!refusal.empty()) Refuse(i, std::move(refusal));
     }
     CO_RETURN_IF_ERROR(co_await follow_ups_->SendFurtherRedirects());
     for (const sieve::Failure& failure : plan_.failures)
@@ -319,24 +318,36 @@ class ScriptDelivery::Attempt {
   }
 
   queue::RecipientOutcome MakeOutcome() const {
-    const std::uint32_t recipient = mail_->recipient;
-    if (IsUsual())
-      return {recipient, queue::Outcome::kDelivered, std::string(queue::AnswerOfMailbox(mail_->claim->cls))};
-    std::vector<std::string> parts;
-    for (const sieve::Failure& failure : plan_.failures) parts.push_back("failed: " + sieve::Describe(failure));
-    for (std::size_t i = 0; i < plan_.actions.size(); ++i) {
-      parts.push_back(sieve::Describe(plan_.actions[i]) + (remarks_[i].empty() ? "" : " ") + remarks_[i]);
+    if (IsUsual()) return queue::OutcomeOfMailbox(mail_->recipient, mail_->claim->cls);
+    queue::RecipientOutcome outcome = OutcomeOfPlan();
+    for (const sieve::Failure& failure : plan_.failures) outcome.actions.push_back(ActionOf(failure));
+    for (queue::Action action : done_) {
+      // A site's discard stops all that the scripts before it have asked for.
+      if (IsQuarantined() && action.kind == queue::ActionKind::kRedirect && !action.is_refused) {
+        action.is_refused = true;
+        action.result = "not sent: the mail is held";
+      }
+      outcome.actions.push_back(std::move(action));
     }
-    const std::string note = ScriptNote(parts);
-    if (IsQuarantined())
-      return {recipient, queue::Outcome::kQuarantined, std::string(held::kQuarantinedByScript) + note};
+    return outcome;
+  }
+
+  queue::RecipientOutcome OutcomeOfPlan() const {
+    const auto own = std::bind_front(queue::RecipientOutcome::Own, mail_->recipient);
+    if (IsQuarantined()) {
+      queue::RecipientOutcome outcome = own(queue::Outcome::kQuarantined, "5.7.1", "quarantined by a site script");
+      outcome.hold = queue::Hold::kSiteScript;
+      return outcome;
+    }
     if (const sieve::Action* const reject = plan_.Find<sieve::Reject>()) {
       const bool is_silent = !reject->origin.is_site && !MayGiveReason(client_->site_table(), evaluation_->job());
       const std::string reason = is_silent ? "" : ": " + sieve::OneLine(std::get<sieve::Reject>(reject->what).reason);
-      return {recipient, queue::Outcome::kRejected, "5.7.1 rejected" + note + reason};
+      return own(queue::Outcome::kRejected, "5.7.1", "rejected" + reason);
     }
-    const std::string_view answer = plan_.IsDiscarded() ? kDiscardedByScript : kDeliveredByScript;
-    return {recipient, queue::Outcome::kDelivered, std::string(answer) + note};
+    queue::RecipientOutcome outcome =
+        own(queue::Outcome::kDelivered, "2.0.0", plan_.IsDiscarded() ? "discarded" : "delivered");
+    outcome.filing = plan_.IsDiscarded() ? queue::Filing::kDiscarded : queue::Filing::kByActions;
+    return outcome;
   }
 
   // Whether the account has the mail as it came, in a folder or as discarded mail.
@@ -370,7 +381,7 @@ class ScriptDelivery::Attempt {
   std::optional<sieve::Evaluation> evaluation_;
   std::optional<ScriptFollowUps> follow_ups_;
   sieve::Plan plan_;
-  std::vector<std::string> remarks_;  // For each action: what became of it, unless it was done as it stands.
+  std::vector<queue::Action> done_;  // What became of each action of the plan.
   std::vector<store::Filing::Copy> copies_;
   std::map<CopyGroup, std::vector<OtherCopy>> other_copies_;   // In shared folders, or with another header.
   std::set<std::pair<std::string, store::MailboxId>> filled_;  // Folders with their owners.
@@ -382,13 +393,6 @@ bool ScriptDelivery::SiteAppliesTo(const queue::Claim& claim, const std::string&
   return world_.runner->has_site_scripts() || !WarnedFiling(claim.envelope.fields).empty() ||
          (settings.files_by_detail && address.find(settings.delimiter) < address.rfind('@')) ||
          MayBeMarked(world_, claim.envelope, account);
-}
-
-void ScriptDelivery::KeepRelease(queue::QueueId id, queue::RecipientOutcome* deferral) const {
-  if (!WasReleasedFromScript(*world_.queue, id, deferral->recipient)) return;
-  constexpr std::size_t kReasonBytesMax = 140;  // The queue keeps only the beginning of an answer.
-  deferral->answer =
-      std::string(base::CutText(deferral->answer, kReasonBytesMax)) + ScriptNote({std::string(kReleasedFromScript)});
 }
 
 std::optional<std::string> ScriptDelivery::WarningOfHeldMail() const {

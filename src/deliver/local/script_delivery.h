@@ -89,8 +89,6 @@ class ScriptDelivery {
   // Nothing: no script changes where the mail goes, or there is no such account, and the courier does as usual.
   // Errors: kOverQuota, and those that pass.
   async::Task<base::Result<std::optional<queue::RecipientOutcome>>> Deliver(ScriptedMail mail);
-  // For the outcome of a delivery that has failed: the next attempt must still get past a site script's quarantine.
-  void KeepRelease(queue::QueueId id, queue::RecipientOutcome* deferral) const;
   // For `posthorn status`, while mail is held that a site script has discarded since this node started.
   std::optional<std::string> WarningOfHeldMail() const;
 

@@ -3,14 +3,11 @@
 #include <algorithm>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
-#include "deliver/local/script_note.h"
 #include "mail/ascii.h"
 #include "mail/header/header.h"
 #include "mail/outside_mark.h"
 #include "mailboxes/ensure_folder.h"
-#include "queue/delivery_log.h"
 #include "sieve/reply_rules.h"
 
 namespace deliver {
@@ -52,15 +49,20 @@ void WarnedFiling::AddKeywords(std::vector<store::Filing::Copy>* copies) const {
   if (is_marked_as_outside_) AddKeyword(mail::kOutsideKeyword, copies);
 }
 
-void WarnedFiling::Explain(std::string* answer) const {
-  std::vector<std::string> parts;
+void WarnedFiling::Explain(queue::RecipientOutcome* outcome) const {
+  const auto warn = [outcome](std::string_view reason, std::string detail) {
+    outcome->actions.push_back(
+        {.kind = queue::ActionKind::kWarning, .target = std::string(reason), .detail = std::move(detail)});
+  };
   if (is_set_aside_) {
-    if (*answer == queue::AnswerOfMailbox(mail::Class::kNormal)) *answer = kDeliveredByScript;
-    parts.push_back(fmt::format("{}: set aside in the folder \"{}\"", mail::kFloodReason, mail::kFloodFolder));
+    if (outcome->filing == queue::Filing::kInbox) {
+      outcome->filing = queue::Filing::kByActions;
+      outcome->answer = "2.0.0 delivered";
+    }
+    warn(mail::kFloodReason, fmt::format("set aside in the folder \"{}\"", mail::kFloodFolder));
   }
-  for (const mail::Warning& warning : warnings_) parts.push_back(warning.reason + ": " + warning.detail);
-  if (is_marked_as_outside_) parts.emplace_back("outside_mark: marked as mail from outside");
-  if (!parts.empty()) *answer += fmt::format("{}{}}}", kFilterNoteStart, fmt::join(parts, "; "));
+  for (const mail::Warning& warning : warnings_) warn(warning.reason, warning.detail);
+  if (is_marked_as_outside_) warn("outside_mark", "marked as mail from outside");
 }
 
 }  // namespace deliver

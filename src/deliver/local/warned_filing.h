@@ -10,6 +10,7 @@
 #include "base/result.h"
 #include "gateway/client.h"
 #include "mail/header/warnings.h"
+#include "queue/mail_queue.h"
 #include "store/mail_store.h"
 
 namespace deliver {
@@ -27,8 +28,8 @@ class WarnedFiling {
   async::Task<base::Result<>> Apply(gateway::Client* client, store::AccountId account,
                                     std::vector<store::Filing::Copy>* copies);
   void AddKeywords(std::vector<store::Filing::Copy>* copies) const;
-  // Adds to the recipient's answer what has been done.
-  void Explain(std::string* answer) const;
+  // Adds to the recipient's outcome what has been done.
+  void Explain(queue::RecipientOutcome* outcome) const;
 
  private:
   std::vector<mail::Warning> warnings_;  // Without that of a flood.

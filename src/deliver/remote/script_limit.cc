@@ -11,11 +11,6 @@
 #include "queue/delivery_log.h"
 
 namespace deliver {
-namespace {
-
-constexpr std::string_view kOverScriptLimit = "4.7.1 delayed by sieve.recipients_per_hour";
-
-}  // namespace
 
 async::Task<void> ScriptLimit::Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) {
   if (settings_.recipients_per_hour == 0 || !mail::IsSentByRule(claim.envelope) || !MayDelay(claim))
@@ -33,7 +28,7 @@ bool ScriptLimit::MayDelay(const queue::Claim& claim) const {
   const std::optional<queue::QueuedMail> queued = world_.queue->Show(claim.id);
   if (!queued) return false;
   const queue::RecipientStatus& first = queued->recipients[claim.recipients.front()];
-  return !first.was_released && (first.attempts == 0 || first.last.answer.contains(kOverScriptLimit));
+  return !first.was_released && (first.attempts == 0 || first.last.cause == queue::Cause::kScriptLimit);
 }
 
 async::Task<void> ScriptLimit::DeliverWithinLimit(std::string bucket, queue::Claim claim,
@@ -45,7 +40,9 @@ async::Task<void> ScriptLimit::DeliverWithinLimit(std::string bucket, queue::Cla
   if (verdict == smtp::SubmissionLimit::Verdict::kMaySend)
     co_return co_await world_.next->Deliver(std::move(claim), outcomes);
   for (const std::uint32_t recipient : claim.recipients) {
-    outcomes->push_back({recipient, queue::Outcome::kRetryLater, std::string(kOverScriptLimit)});
+    outcomes->push_back(queue::RecipientOutcome::Own(recipient, queue::Outcome::kRetryLater, "4.7.1",
+                                                     "delayed by sieve.recipients_per_hour"));
+    outcomes->back().cause = queue::Cause::kScriptLimit;
     LogDelivery(claim, outcomes->back(), world_.clock->WallNow());
   }
 }

@@ -11,7 +11,6 @@
 #include "base/checked_clock.h"
 #include "base/log.h"
 #include "base/random.h"
-#include "deliver/local/script_note.h"
 #include "filter/sender/forged_sender.h"
 #include "mail/address/address.h"
 #include "mail/address/address_domain.h"
@@ -49,9 +48,7 @@ bool HasFailed(const queue::RecipientOutcome& outcome) {
 
 // RFC 3463 §3.2.
 bool IsUnknownRecipient(const queue::RecipientOutcome& outcome) {
-  constexpr std::string_view kStatus = "5.1.1";
-  if (outcome.outcome != queue::Outcome::kRejected) return false;
-  return outcome.status.empty() ? outcome.answer.contains(kStatus) : outcome.status == kStatus;
+  return outcome.outcome == queue::Outcome::kRejected && outcome.status == "5.1.1";
 }
 
 std::optional<mail::DsnAction> ActionOf(queue::Handover handover) {
@@ -73,10 +70,11 @@ std::string NameAtSender(const mail::Recipient& recipient, const std::vector<std
   return mail::FromXtext(recipient.original.substr(recipient.original.find(';') + 1));
 }
 
-// Our own words about a mailbox beside the named one, or those of its script. Others may name a host or an address.
-bool IsDiscreet(const mail::DsnRecipient& told, const std::string& name) {
+// Our own words about a mailbox beside the named one, or the answer of a mailbox or its script. Others may name a host
+// or an address.
+bool IsDiscreet(const mail::DsnRecipient& told, const std::string& name, bool is_of_mailbox) {
   if (!told.remote_mta.empty()) return false;
-  if (told.answer.contains(kScriptNoteStart)) return true;
+  if (is_of_mailbox) return true;
   return mail::EqualsIgnoreCase(mail::DomainOf(told.address), mail::DomainOf(name)) && !told.answer.contains('@');
 }
 
@@ -88,10 +86,9 @@ bool IsOfBadDestination(std::string_view status) {
 
 // Senders read the answer in traces and bounces, so an internal error keeps only the last part of each path.
 void HideFolders(queue::RecipientOutcome& outcome) {
-  constexpr std::string_view kInternalError = "4.3.0 ";
   std::string& answer = outcome.answer;
-  if (!outcome.remote_mta.empty() || !answer.starts_with(kInternalError)) return;
-  for (std::size_t at = answer.find('/'); at != std::string::npos; at = answer.find('/', at + 1)) {
+  if (!outcome.remote_mta.empty() || outcome.status != "4.3.0") return;
+  for (std::size_t at = answer.find('/', 1); at != std::string::npos; at = answer.find('/', at + 1)) {
     if (!std::string_view(" '\"(").contains(answer[at - 1])) continue;
     answer.erase(at, answer.rfind('/', answer.find(' ', at)) + 1 - at);
   }
@@ -149,11 +146,10 @@ async::Task<base::Result<>> Bounces::Record(queue::Claim claim, std::vector<queu
         .address = recipient.address,
         .original = recipient.original,
         .action = *action,
-        .status = decisions[i].gave_up ? std::string(queue::kDeliveryTimeExpired) : std::move(outcomes[i].status),
-        .remote_mta = std::move(outcomes[i].remote_mta),
-        .answer = std::move(outcomes[i].answer)};
-    co_await HideTarget(&claim.envelope, outcomes[i].recipient, &report);
-    report.answer = WithoutScriptNote(std::move(report.answer));
+        .status = decisions[i].gave_up ? std::string(queue::kDeliveryTimeExpired) : outcomes[i].status,
+        .remote_mta = outcomes[i].remote_mta,
+        .answer = Render(outcomes[i].ToAttempt(), queue::Reader::kSender)};
+    co_await HideTarget(&claim.envelope, &outcomes[i], &report);
     if (std::ranges::none_of(told, std::bind_front(SaysTheSame, std::cref(report)))) told.push_back(std::move(report));
   }
   std::optional<queue::Notice> notice;
@@ -258,10 +254,10 @@ std::optional<mail::DsnAction> Bounces::SettleFailure(const queue::Claim& claim,
   return mail::DsnAction::kFailed;
 }
 
-async::Task<void> Bounces::HideTarget(const mail::Envelope* envelope, std::uint32_t recipient,
+async::Task<void> Bounces::HideTarget(const mail::Envelope* envelope, const queue::RecipientOutcome* outcome,
                                       mail::DsnRecipient* told) const {
   const std::vector<std::string>& redirectors = envelope->redirectors;
-  std::string name = NameAtSender(envelope->recipients[recipient], redirectors);
+  std::string name = NameAtSender(envelope->recipients[outcome->recipient], redirectors);
   if (envelope->sender.empty() || KeyOf(name) == KeyOf(told->address)) co_return;
   std::string owner;
   if (options_.owner_of) owner = co_await options_.owner_of(name);
@@ -270,7 +266,8 @@ async::Task<void> Bounces::HideTarget(const mail::Envelope* envelope, std::uint3
     name = redirectors.front();
   }
   told->status = mail::StatusCodeOf(*told);
-  if (!IsDiscreet(*told, name)) {
+  const bool is_of_mailbox = outcome->filing != queue::Filing::kNone || !outcome->actions.empty();
+  if (!IsDiscreet(*told, name, is_of_mailbox)) {
     const bool is_bad = told->action == mail::DsnAction::kFailed || told->action == mail::DsnAction::kDelayed;
     told->answer = is_bad ? "this address passes its mail on, and one of its targets has not taken it" : "";
     // The named address is right, so nobody shall look for a typing mistake in it, or take it off a list.

@@ -81,8 +81,9 @@ class Bounces {
   std::optional<mail::DsnAction> Settle(const queue::Claim& claim, const queue::RecipientOutcome& outcome,
                                         queue::Decision* decision) const;
   std::optional<mail::DsnAction> SettleFailure(const queue::Claim& claim, queue::Decision* decision) const;
-  // `envelope` and `told` outlive the task.
-  async::Task<void> HideTarget(const mail::Envelope* envelope, std::uint32_t recipient, mail::DsnRecipient* told) const;
+  // All three outlive the task.
+  async::Task<void> HideTarget(const mail::Envelope* envelope, const queue::RecipientOutcome* outcome,
+                               mail::DsnRecipient* told) const;
   bool IsPostmaster(const mail::Envelope& envelope, const mail::Recipient& recipient) const;
   async::Task<std::vector<mail::Recipient>> RecipientsOf(std::string address, bool is_postmaster);
   // Nothing: there was no room for it, or its recipient cannot be looked up now. `claim` outlives the task.

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "mail/ascii.h"
+#include "queue/old_answer.h"
 #include "smtp/proto/reply_parser.h"
 
 namespace jmap {
@@ -33,21 +33,32 @@ json::array RowsOfTrace(const json::object& object, std::string_view name) {
   return member != nullptr && member->is_array() ? member->get_array() : json::array();
 }
 
+// Reads what a reply needs. A row has no values while the cluster has a node of an older release.
+queue::Attempt AttemptOfTrace(const json::value& row) {
+  const json::value* const outcome = row.as_object().if_contains("outcome");
+  if (outcome == nullptr) return SeenBy(queue::ReadOldTraceAnswer(TextOfTrace(row, "answer")), queue::Reader::kSender);
+  return {.status = TextOfTrace(*outcome, "status"),
+          .answer = TextOfTrace(*outcome, "text"),
+          .is_remote = outcome->as_object().contains("remote")};
+}
+
 // The answer of a mailbox here tells of its owner's folders, scripts and filter, so the sender gets a fixed text.
 std::string ReplyOfMailbox(const QueuedFate& fate) {
   if (fate.kind == QueuedFate::Kind::kDelivered) return "250 2.0.0 Delivered to the mailbox";
   // RFC 3463 §3.3.
-  const bool is_full = fate.answer.starts_with("4.2.2") || fate.answer.starts_with("5.2.2");
+  const bool is_full = fate.last.status == "4.2.2" || fate.last.status == "5.2.2";
   if (fate.kind == QueuedFate::Kind::kWaits) return is_full ? "452 4.2.2 The mailbox is full" : "";
   return is_full ? "552 5.2.2 The mailbox is full" : "550 5.0.0 The mail could not be delivered";
 }
 
 // The queue has the other server's reply, or its own words behind an enhanced status code.
 std::string ReplyOfRelay(const QueuedFate& fate) {
-  const std::string_view answer = fate.answer;
-  if (answer.size() > 3 && std::ranges::all_of(answer.substr(0, 3), mail::IsAsciiDigit)) return fate.answer;
-  const bool has_status = answer.size() > 1 && mail::IsAsciiDigit(answer[0]) && answer[1] == '.';
-  if (has_status) return fmt::format("{} {}", answer[0] == '2' ? 250 : answer[0] == '4' ? 451 : 550, answer);
+  const queue::Attempt& last = fate.last;
+  if (last.is_remote) return last.answer;
+  // A mail that was given up has the status of a delay.
+  const bool is_given_up = fate.kind == QueuedFate::Kind::kFailed && last.status.starts_with('4');
+  if (!last.status.empty() && !is_given_up)
+    return fmt::format("{} {}", last.status[0] == '2' ? 250 : last.status[0] == '4' ? 451 : 550, last.answer);
   if (fate.kind == QueuedFate::Kind::kWaits) return {};
   return fate.kind == QueuedFate::Kind::kDelivered ? "250 2.0.0 Relayed" : "550 5.0.0 The mail could not be delivered";
 }
@@ -72,7 +83,7 @@ std::string ReplyOfState(const SubmittedMail& mail) {
 
 void AppendFates(const queue::QueuedMail& mail, std::vector<QueuedFate>* fates) {
   for (const queue::RecipientStatus& recipient : mail.recipients) {
-    QueuedFate fate{.address = recipient.address, .answer = recipient.last.answer};
+    QueuedFate fate{.address = recipient.address, .last = SeenBy(recipient.last, queue::Reader::kSender)};
     if (recipient.state == queue::RecipientState::kDelivered) fate.kind = QueuedFate::Kind::kDelivered;
     if (recipient.state == queue::RecipientState::kBounced) fate.kind = QueuedFate::Kind::kFailed;
     fates->push_back(std::move(fate));
@@ -87,10 +98,11 @@ void AppendFates(const json::object& trace, queue::QueueId id, std::vector<Queue
       // What a script has discarded looks delivered, as in a DSN.
       const bool is_delivered = now == "delivered" || now == "discarded";
       if (!is_delivered && now != "bounced" && now != "removed") continue;
-      fates->push_back(
-          {.address = TextOfTrace(row, "address"),
-           .kind = is_delivered ? QueuedFate::Kind::kDelivered : QueuedFate::Kind::kFailed,
-           .answer = now == "removed" ? "5.0.0 It was removed from the queue" : TextOfTrace(row, "answer")});
+      fates->push_back({.address = TextOfTrace(row, "address"),
+                        .kind = is_delivered ? QueuedFate::Kind::kDelivered : QueuedFate::Kind::kFailed,
+                        .last = now == "removed"
+                                    ? queue::Attempt{.status = "5.0.0", .answer = "5.0.0 It was removed from the queue"}
+                                    : AttemptOfTrace(row)});
     }
   }
 }

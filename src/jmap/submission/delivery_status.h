@@ -17,7 +17,7 @@ struct QueuedFate {
 
   std::string address;
   Kind kind = Kind::kWaits;
-  std::string answer{};
+  queue::Attempt last{};  // As its sender may see it.
 };
 
 void AppendFates(const queue::QueuedMail& mail, std::vector<QueuedFate>* fates);

@@ -91,9 +91,9 @@ TEST(DeliveryStatus, RevealsNeitherMembersNorFolders) {
   NoteDestinations({"al", "a.test"}, {local}, &mail.recipients[2]);
   NoteDestinations({"x", "b.test"}, {{{"x", "b.test"}, ""}}, &mail.recipients[3]);
   using enum QueuedFate::Kind;
-  EXPECT_TRUE(ApplyFates({{"secret@a.test", kDelivered, "2.0.0 filed into secret"},
-                          {"secret@b.test", kFailed, "550 secret is unknown"},
-                          {"x@b.test", kWaits, "4.4.1 no answer"}},
+  EXPECT_TRUE(ApplyFates({{"secret@a.test", kDelivered, {.status = "2.0.0", .answer = "2.0.0 filed into secret"}},
+                          {"secret@b.test", kFailed, {.answer = "550 secret is unknown", .is_remote = true}},
+                          {"x@b.test", kWaits, {.status = "4.4.1", .answer = "4.4.1 no answer"}}},
                          &mail));
   EXPECT_EQ(DeliveryStatusOf(mail), json::parse(R"({
       "list@a.test": {"smtpReply": "250 2.0.0 Queued", "delivered": "unknown", "displayed": "unknown"},

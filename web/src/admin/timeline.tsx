@@ -1,6 +1,6 @@
 // Traced mails, each with its life as a time line.
 import type { ComponentChildren } from "preact";
-import type { Attempt, TracedMail, TracedRecipient, Verdict } from "../core/api_types";
+import type { Attempt, OutcomeAction, TracedMail, TracedRecipient, Verdict } from "../core/api_types";
 import { formatBytes, formatClock, formatNumber, formatTime } from "../core/format";
 import { goTo } from "../core/route";
 import { hasRole } from "../core/session";
@@ -32,7 +32,7 @@ function isWithdrawn(address: string, { events }: TracedMail): boolean {
 
 function stateOf(one: Recipient, mail: TracedMail): string {
   if (one.now && isWithdrawn(one.address, mail)) return "withdrawn";
-  if (/for junk($| \{(filter|calendar): )/.test(one.answer ?? "")) return "junk";
+  if (one.outcome?.filing === "junk") return "junk";
   return one.hold ?? one.state ?? one.now ?? "unknown";
 }
 
@@ -72,18 +72,26 @@ function VerdictLines({ verdict }: { verdict: Verdict }) {
   );
 }
 
-/** With a sentence in the place of the filter's note, which has its warnings to this recipient. */
-function explainAnswer(answer = ""): string {
-  const [filed = "", calendar] = answer.split(/ (?=\{calendar: )/);
-  const [plain = "", note = ""] = filed.split(" {filter: ");
-  const reasons = [...note.matchAll(/(?:^|; )(\w+): /g)].map(([, name = ""]) => reasonText(name));
-  return [plain, ...reasons, ...(calendar ? [calendar.replace(/[{}]/g, "")] : [])].join(" · ");
+function describeAction({ kind, target, detail, rule, place, result }: OutcomeAction): string {
+  if (kind === "warning") return reasonText(target ?? "");
+  const origin = [rule && `"${rule}"`, place].filter(Boolean).join(", ");
+  const verb = kind === "text" ? "" : kind + (kind === "calendar" || kind === "failure" ? ":" : "");
+  const whom = kind === "fileinto" ? `"${target ?? ""}"` : target;
+  return [verb, whom, detail, origin && `(${origin})`, result].filter(Boolean).join(" ");
+}
+
+/** The answer, and then each action. A warning of the filter becomes a sentence. */
+function explainAnswer({ answer, outcome }: Recipient): string {
+  if (!outcome?.actions) return answer ?? "";
+  const count = outcome.actions_left_out;
+  const more = count ? [t("common.and_more", { some: "…", count })] : [];
+  return [outcome.text, ...outcome.actions.map(describeAction), ...more].join(" · ");
 }
 
 function RecipientLines({ recipients, mail }: { recipients: Recipient[]; mail: TracedMail }) {
   const detailsOf = (one: Recipient) => [
     one.relay,
-    explainAnswer(one.answer),
+    explainAnswer(one),
     one.next_attempt && t("queue.next", { time: formatTime(one.next_attempt) }),
   ];
   const count = recipients.length - RECIPIENTS_SHOWN_MAX;

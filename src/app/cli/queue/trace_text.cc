@@ -11,12 +11,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "admin/trace/attempt_json.h"
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
-#include "deliver/local/script_note.h"
-#include "lists/moderation.h"
 #include "mail/delivery_status.h"
-#include "queue/delivery_log.h"
 
 namespace app {
 
@@ -66,33 +64,43 @@ std::string VerdictText(const json::object& mail) {
 
 namespace {
 
-// "discarded by the alias noreply@example.org": the answer without its status.
-std::string DiscardText(const json::object& recipient) {
-  const std::string answer = TextOf(recipient, "answer");
-  return answer.empty() ? "discarded" : answer.substr(answer.find(' ') + 1);
+// Returns the answer without its status, with `words` in place of its own if there are any.
+std::string WithoutStatus(queue::Attempt attempt, std::string words = {}) {
+  if (words.empty() && !attempt.status.empty() && attempt.answer.size() > attempt.status.size())
+    words = attempt.answer.substr(attempt.status.size() + 1);
+  attempt.answer = std::move(words);
+  return Render(attempt, queue::Reader::kAdministrator);
 }
 
-// "delivered to the Junk folder of ann@example.org", from the answer of a local delivery. Empty: it is another answer.
-std::string LocalDeliveryText(std::string_view answer) {
-  for (const std::string_view note :
-       {deliver::kScriptNoteStart, deliver::kFilterNoteStart, deliver::kCalendarNoteStart}) {
-    if (answer.starts_with(std::string(deliver::kDeliveredByScript).append(note)))
-      return std::string(answer.substr(answer.find(' ') + 1));
-  }
-  constexpr std::pair<mail::Class, std::string_view> kFolders[] = {{mail::Class::kSuspect, "the Junk folder"},
-                                                                   {mail::Class::kNormal, "the mailbox INBOX"}};
-  for (const auto& [cls, folder] : kFolders) {
-    const std::string_view start = queue::AnswerOfMailbox(cls);
-    if (answer.starts_with(start)) return fmt::format("delivered to {}{}", folder, answer.substr(start.size()));
-  }
-  return {};
+// Returns "discarded by the alias noreply@example.org", or the like.
+std::string DiscardText(const json::object& recipient) {
+  const std::string text = WithoutStatus(admin::AttemptIn(recipient));
+  return text.empty() ? "discarded" : text;
+}
+
+// Returns "delivered to the Junk folder of ann@example.org", or an empty text if no mailbox of ours has the mail.
+std::string LocalDeliveryText(const json::object& recipient) {
+  const queue::Attempt attempt = admin::AttemptIn(recipient);
+  if (attempt.filing == queue::Filing::kByActions) return WithoutStatus(attempt);
+  if (attempt.filing != queue::Filing::kInbox && attempt.filing != queue::Filing::kJunk) return {};
+  const std::string_view folder = attempt.filing == queue::Filing::kJunk ? "Junk folder" : "mailbox INBOX";
+  return WithoutStatus(
+      attempt, fmt::format("delivered to the {}{}{}", folder, attempt.account.empty() ? "" : " of ", attempt.account));
+}
+
+std::string HeldText(const json::object& recipient) {
+  const std::optional<queue::Hold> hold = admin::AttemptIn(recipient).hold;
+  std::string answer = TextOf(recipient, "answer");
+  if (hold == queue::Hold::kModerator) return answer;
+  return fmt::format("held, until an operator releases or removes it{}{}{}",
+                     hold ? fmt::format(" ({})", ToString(*hold)) : "", answer.empty() ? "" : ": ", answer);
 }
 
 std::string AttemptText(const json::object& recipient) {
   const std::string state = TextOf(recipient, "state");
   if (state == "discarded") return TextOf(recipient, "address") + ": " + DiscardText(recipient);
   const std::string relay = TextOf(recipient, "relay");
-  const std::string local = LocalDeliveryText(TextOf(recipient, "answer"));
+  const std::string local = LocalDeliveryText(recipient);
   const std::string tls = TextOf(recipient, "tls");
   std::string text = TextOf(recipient, "address") + ": ";
   text += !local.empty() ? local : state == "waiting" ? "deferred" : state;
@@ -158,14 +166,13 @@ std::string FateText(const json::object& recipient, bool is_direct) {
   const std::string ended = LocalTimeOf(recipient, "ended", "%Y-%m-%d %H:%M:%S");
   const std::string at = ended.empty() ? "" : " at " + ended;
   if (now == "delivered" && is_direct && answer.empty()) return "delivered to the mailbox INBOX" + at;
-  if (const std::string local = LocalDeliveryText(answer); now == "delivered" && !local.empty()) return local + at;
+  if (const std::string local = LocalDeliveryText(recipient); now == "delivered" && !local.empty()) return local + at;
   if (now == "delivered") return "delivered" + at + because;
   if (now == "discarded") return DiscardText(recipient) + at;
   if (now == "waiting") return WaitText(recipient);
   if (now == "claimed") return "is being delivered now";
-  if ((now == "held" && answer.starts_with(lists::kWaitingAnswer)) || answer == lists::kRejectedAnswer)
-    return answer + at;
-  if (now == "held") return "held, until an operator releases or removes it" + because;
+  if (FlagOf(recipient, "rejected")) return answer + at;
+  if (now == "held") return HeldText(recipient);
   if (now == "bounced") return "bounced" + at + because;
   if (now == "expired") return answer + "," + at + "; `posthorn undelete` can bring it back for a while";
   if (now == "removed") return "removed by an operator" + at;
@@ -220,7 +227,7 @@ std::string TracedMailText(const json::object& mail) {
     const std::string plain = mail::FromXtext(original.substr(original.find(';') + 1));
     const std::string for_whom = plain.empty() ? "" : fmt::format(" (for {})", plain);
     const bool is_direct = TextOf(mail, "path") == "direct";
-    const bool is_local = is_direct || !LocalDeliveryText(TextOf(recipient, "answer")).empty();
+    const bool is_local = is_direct || !LocalDeliveryText(recipient).empty();
     std::string fate = FateText(recipient, is_direct);
     if (is_local && IsStillWithdrawn(mail, address)) fate += "; withdrawn since";
     text += fmt::format("  {}: {}{}: {}\n", recipient.contains("ended") ? "end" : "now", Printable(address),
