@@ -26,7 +26,6 @@ struct QueuedJudging {
   // Reads the mail instead of `queue`, which has only this node's replicas. Nothing: the mail is here.
   std::optional<gateway::Queues> all_queues{};
 };
-};
 
 // Nothing: the filter looks at no such mail. Errors: those of reading it. Both outlive the task.
 async::Task<base::Result<std::optional<filter::Judgement>>> JudgeQueued(const QueuedJudging* judging,
