@@ -32,7 +32,7 @@ std::size_t BytesOf(const OutcomeEntry::Recipient& recipient) {
 // one that may have to be shortened.
 std::vector<OutcomeEntry> Divide(OutcomeEntry whole) {
   std::vector<OutcomeEntry::Recipient> recipients = std::exchange(whole.recipients, {});
-  std::ranges::stable_partition(recipients, [](const auto& recipient) { return !recipient.told; });
+  std::ranges::sort(recipients, {}, [](const auto& one) { return std::pair(one.told, one.recipient); });
   std::vector<OutcomeEntry> entries{whole};
   std::size_t bytes = 0;
   for (OutcomeEntry::Recipient& recipient : recipients) {
@@ -81,9 +81,9 @@ MailQueue::MailQueue(async::Executor executor, replog::Log* log, const base::Clo
     : state_(std::make_unique<State>(executor, log, clock, std::move(router), std::move(options))) {}
 MailQueue::~MailQueue() = default;
 
+// A node that has just started does not know the cluster's version yet, and its snapshot must not lose what is typed.
 Form MailQueue::FormToWrite() const {
-  const std::function<bool()>& may_write_new_forms = state_->options.may_write_new_forms;
-  return !may_write_new_forms || may_write_new_forms() ? Form::kTyped : Form::kOld;
+  return state_->has_seen_typed ? Form::kTyped : FormKnownTo(*state_->log, replog::kFirstQueuePartition);
 }
 
 async::Task<base::Result<QueueId>> MailQueue::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,

@@ -170,8 +170,6 @@ struct MailQueueOptions {
   std::chrono::seconds served_within{4 * 3600};
   // Empty: all are local. Pure and quick, as Router.
   std::function<Lane(const std::string& destination)> lane_of;
-  // Whether all nodes read the formats of cluster version 7. Empty: they do.
-  std::function<bool()> may_write_new_forms;
   std::uint32_t mails_max = 10'000'000;  // Past it Enqueue answers kBusy.
   std::uint32_t recipients_max = 1'000;  // Of one mail; past it kInvalid.
 };
@@ -261,6 +259,8 @@ class MailQueue final : public replog::StateMachine {
   // No claim comes and nothing can be recorded: until a restart, or since another node has the partition in its care.
   bool IsReadOnly(replog::PartitionId partition = replog::kFirstQueuePartition) const;
   replog::BodyWriter NewNoticeBody();
+  // Returns the newest form of attempts that all nodes can read.
+  Form FormToWrite() const;
   // Ends a claim of which nothing is recorded: it is due again at once.
   void GiveBack(const Claim& claim);
   // The same, but it is due after a quarter of the mail's age: a quarter of a second at least, a minute at most.
@@ -380,7 +380,6 @@ class MailQueue final : public replog::StateMachine {
  private:
   class State;
 
-  Form FormToWrite() const;
   mail::Envelope EnvelopeOf(replog::PartitionId partition, const MailState& mail) const;
   QueuedMail Describe(QueueId id, const MailState& mail) const;
   // Ends its rest.

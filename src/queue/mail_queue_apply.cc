@@ -135,6 +135,7 @@ void MailQueue::ApplyEnqueue(const replog::EntryView& entry, QueuePartition* par
 }
 
 void MailQueue::ApplyOutcome(const replog::EntryView& entry, QueuePartition* partition, const OutcomeEntry& outcome) {
+  if (outcome.form == Form::kTyped) state_->has_seen_typed = true;
   MailState* mail = partition->mails().Find(outcome.mail);
   if (mail == nullptr) return;
   state_->CountOut(entry.partition, *mail);
@@ -246,6 +247,7 @@ base::Result<> MailQueue::LoadSnapshotPiece(replog::PartitionId id, std::string_
     }
     if (is_first) place.first = saved->index;
     place.last = saved->index;
+    if (saved->form == Form::kTyped) state_->has_seen_typed = true;
     MailState* mail = partition->Load(*saved);
     state_->CountIn(id, *mail);
     state_->Schedule(id, mail, saved->envelope);

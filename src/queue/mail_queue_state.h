@@ -28,7 +28,8 @@ class MailQueue::State {
   replog::Log* const log;
   const base::Clock* const clock;
   const Router router;
-  MailQueueOptions options;  // `retry` and `delay_notice_after` change by SetRetry().
+  MailQueueOptions options;     // `retry` and `delay_notice_after` change by SetRetry().
+  bool has_seen_typed = false;  // An outcome or a snapshot had typed attempts, so all nodes can read them.
   SharedStrings strings;
   Scheduler scheduler;
   base::Random random;
