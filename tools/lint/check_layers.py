@@ -69,7 +69,7 @@ CONTAINED = [
     (r"yaml\.h$", ["accounts/import/yaml_records.cc"]),
     (r"openssl/", ["net", "acme", "cluster/peer", "auth", "filter", "filter/sender", "deliver/quarantine", "node", "app", "mail/digest.cc",
                    "mail/wrappers/signed_data.cc",
-                   "oidc", "oauth", "console", "net/http/websocket.cc", "jmap/push/web_push_crypto.cc"]),
+                   "oidc", "oauth", "console", "net/http/websocket.cc", "jmap/push/web_push_crypto.cc", "mailboxes/emails/state.cc"]),
     (r"boost/asio/ssl", ["net"]),
     (r"boost/asio", IMPURE),
     (r"boost/url", ["net/url.cc"]),

@@ -3,8 +3,8 @@
 from mffs_read.wire import Cursor
 
 NAME = b"acl"
-VACATED_NAMES = b"vacated-names"
 ALL_MAILBOXES = 0
+DELETED_MAILBOXES = (1 << 32) - 1
 ANYONE = b"anyone"
 READ = 2
 GRANTS_MAX = 2500
@@ -13,13 +13,6 @@ VALUE_BYTES_MAX = 128 << 10
 
 def varint(number: int) -> bytes:
     return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
-
-
-def read_successors(value: bytes) -> dict[str, int]:
-    """Returns the successor of each vacated name."""
-    cursor = Cursor(value, "the vacated names")
-    cursor.version()
-    return {cursor.text().decode("utf-8", "surrogateescape"): cursor.varint() for _ in range(cursor.count(VALUE_BYTES_MAX, 2))}
 
 
 class AccessList:
@@ -46,15 +39,19 @@ class AccessList:
         for user, rights in self._own(parent).items():
             so_far = self._rights_of(user, child)
             if not (rights & READ or user in decided or decided.get(ANYONE)) and (rights == 0 or so_far & ~rights):
-                self._set(user, child, so_far & rights)
+                self._put(user, child, so_far & rights)
 
-    def limit(self, mailbox: int, successor: int) -> None:
-        own = [(user, rights) for (user, which), rights in self._grants.items() if which in (mailbox, successor)]
-        for user, rights in sorted(own, key=lambda grant: grant[0] != ANYONE):
-            so_far = self._rights_of(user, mailbox)
-            left = so_far & self._rights_of(user, successor)
-            if rights == 0 or left != so_far:
-                self._set(user, mailbox, left)
+    def keep_exclusions(self, parent: int, mailbox: int) -> None:
+        for (user, which), rights in list(self._grants.items()):
+            if which == ALL_MAILBOXES or which not in (parent, mailbox) or self._reads(user, mailbox):
+                continue
+            if rights == 0 or self._reads(user, parent) or self._reads(user, ALL_MAILBOXES):
+                self._put(user, DELETED_MAILBOXES, self._rights_of(user, DELETED_MAILBOXES) & self._rights_of(user, mailbox))
+
+    def apply_exclusions(self, mailbox: int) -> None:
+        for user, rights in self._own(DELETED_MAILBOXES).items():
+            if not rights & READ:
+                self._set(user, mailbox, self._rights_of(user, mailbox) & rights)
 
     def renumber(self, old: int, new: int) -> None:
         moved = self._own(old)
@@ -69,6 +66,14 @@ class AccessList:
     def _rights_of(self, user: bytes, mailbox: int) -> int:
         keys = (user, mailbox), (user, ALL_MAILBOXES), (b"@" + user.rpartition(b"@")[2], ALL_MAILBOXES)
         return next((self._grants[key] for key in keys if key in self._grants), 0)
+
+    def _reads(self, user: bytes, mailbox: int) -> bool:
+        return self._grants.get((user, mailbox)) != 0 and bool((self._rights_of(user, mailbox) | self._rights_of(ANYONE, mailbox)) & READ)
+
+    def _put(self, user: bytes, mailbox: int, rights: int) -> None:
+        if self._grants.get((user, mailbox)) != rights:
+            self._grants.pop((user, mailbox), None)
+            self._grants[user, mailbox] = rights
 
     def _set(self, user: bytes, mailbox: int, rights: int) -> None:
         self._grants.pop((user, mailbox), None)

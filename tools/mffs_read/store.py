@@ -18,7 +18,7 @@ from mffs_read.wire import Cursor, Damaged
  CHANGE_COLLECTIONS) = range(1, 43)
 NEWEST_TYPE = CHANGE_COLLECTIONS
 MAKES_ACCOUNT, ADDS_KEYS = 0, 2
-CREATES, UPDATES, DESTROYS_WITH_MAIL = 0, 1, 3
+CREATES, UPDATES, DESTROYS_WITH_MAIL, CREATES_RESTRICTED = 0, 1, 3, 4
 SYSTEM_FLAGS = ("\\Seen", "\\Answered", "\\Flagged", "\\Deleted", "\\Draft")
 SEEN, DELETED = 1, 8
 PIECE, LAST_PIECE, REMOVE_VALUE = 0, 1, 2
@@ -439,45 +439,29 @@ class StoreState:
             owner.values_usage, owner.batches = usage_of(owner.values), [*owner.batches, (batch, revision)][-BATCHES_REMEMBERED:]
         return after is not None
 
-    def _inherit_grants(self, owner: Account, name: str, source: str = "") -> bool:
+    def _inherit_grants(self, owner: Account, name: str, source: str = "", is_restricted: bool = False) -> bool:
         """For a name that is about to be created, or with a `source` to be moved there. Returns as _edit_grants()."""
         def uid_validities(names: list[str]) -> dict[str, int]:
             numbers = {one: owner.names.get(one, Name()).mailbox for one in names}
             return {one: self.mailboxes[number].uid_validity for one, number in numbers.items() if number in self.mailboxes}
 
+        def parent_of(child: str) -> tuple[str, int]:
+            return [("", grants.ALL_MAILBOXES), *uid_validities(parents_of(child)).items()][-1]
+
         def edit(access: grants.AccessList) -> None:
-            nearest, parent = above.popitem() if above else ("", 0)
-            for step in range(sum(not owner.in_tree(one) for one in parents_of(name)) + (not source) if nearest else 0):
-                access.inherit(parent, owner.uid_validity_next + step)
-            for mailbox, successor in limits:
-                access.limit(mailbox, successor)
-            if source and nearest and not source.startswith(nearest + "/"):
-                for moved in uid_validities(sorted([source, *owner.below(source)])).values():
-                    access.hide_like(parent, moved)
+            nearest, parent = parent_of(name)
+            moved = uid_validities(sorted([source, *owner.below(source)])) if source else {}
+            for former, mailbox in moved.items():
+                access.keep_exclusions(parent_of(former)[1], mailbox)
+            for step in range(sum(not owner.in_tree(one) for one in parents_of(name)) + (not source)):
+                if nearest:
+                    access.inherit(parent, owner.uid_validity_next + step)
+                if is_restricted:
+                    access.apply_exclusions(owner.uid_validity_next + step)
+            for mailbox in moved.values() if nearest and not source.startswith(nearest + "/") else ():
+                access.hide_like(parent, mailbox)
 
-        above = uid_validities(parents_of(name)) if self._grants_batch else {}
-        limits = self._rights_limits(owner, name, is_created=not source) if self._grants_batch else []
-        return not (above or limits) or self._edit_grants(owner, edit)
-
-    @staticmethod
-    def _rights_limits(owner: Account, name: str, is_created: bool) -> list[tuple[int, int]]:
-        """Returns the UIDVALIDITY of each new mailbox with the successor of each vacated name at or above it."""
-        if grants.VACATED_NAMES not in owner.values:
-            return []
-        vacated = grants.read_successors(owner.values[grants.VACATED_NAMES][1])
-        limits: list[tuple[int, int]] = []
-        successors: list[int] = []
-        following = owner.uid_validity_next
-        for level in [*parents_of(name), *([name] if is_created else [])]:
-            if owner.names.get(level, Name()).mailbox:
-                successors = []
-                continue
-            if level in vacated:
-                successors.append(vacated[level])
-            if level == name or not owner.in_tree(level):
-                limits += [(following, successor) for successor in successors]
-                following += 1
-        return limits
+        return self._edit_grants(owner, edit)
 
     # Quotas
 
@@ -715,12 +699,14 @@ class StoreState:
 
     def _create_mailbox(self, cursor, _):
         account, name, names_max = cursor.varint(), cursor.string(), cursor.varint()
+        self._create_name(account, name, names_max, cursor.u8() if self._version >= 4 else 0)
+
+    def _create_name(self, account: int, name: str, names_max: int, use: int, is_restricted: bool = False) -> None:
         owner = self.accounts.get(account)
         if owner is None or (name in owner.names and owner.names[name].mailbox) or not owner.has_room_for(name, names_max):
             return
-        if not self._inherit_grants(owner, name):
+        if not self._inherit_grants(owner, name, is_restricted=is_restricted):
             return
-        use = cursor.u8() if self._version >= 4 else 0
         is_taken = any(other.use == use for other in owner.names.values())
         self._add_parents(account, name)
         self._add_mailbox(account, name)
@@ -781,6 +767,9 @@ class StoreState:
     def _change_mailbox(self, cursor: Cursor, _: object) -> None:
         account, action, name, number, target = cursor.varint(), cursor.u8(), cursor.string(), cursor.varint(), cursor.string()
         use, _sort_order, subscribed, names_max, name_bytes_max, modseq = (cursor.varint() for _ in range(6))
+        if action == CREATES_RESTRICTED:
+            self._create_name(account, name, names_max, max(use - 1, 0), is_restricted=True)
+            return
         owner = self.accounts.get(account)
         row = owner.names.get(name, Name()) if owner else Name()
         if owner is None or (use > 1 and any(other.use == use - 1 and other is not row for other in owner.names.values())):

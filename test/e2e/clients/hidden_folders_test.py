@@ -26,7 +26,7 @@ REPLY = "References: <plan@outside.test>\r\n"
 class HiddenCase(SieveCase):
     def setUp(self):
         self.https_port = free_port()
-        self.start(top=f'public.listen_tls = ["127.0.0.1:{self.https_port}"]')
+        self.start(top=f'public.listen_tls = ["127.0.0.1:{self.https_port}"]', mail="file_by_detail = true")
         self.alice = self.enterContext(RawImap(self.node.ports["imap"], ALICE, "posthorn"))
         self.bob = self.enterContext(RawImap(self.node.ports["imap"], BOB, "posthorn"))
         self.alice.do("CREATE Private")
@@ -134,22 +134,37 @@ class WaysIn(HiddenCase):
                 self.assertEqual([self.rights(f"Private/{way}"), self.rights(f"Private/{way}/Sub")], [{}, {}])
 
     def test_a_rule_recreates_a_hidden_folder_hidden(self):
-        vacate = {"renamed": ["RENAME {0} {0}2"], "deleted": ["DELETE {0}/Pay", "DELETE {0}"]}
-        for how, commands in vacate.items():
-            for option, separator in ((":create", "/"), ("", ".")):
-                with self.subTest(how=how, option=option):
-                    top = how + option.strip(":")
-                    self.alice.do(f"CREATE {top}/Pay")
-                    self.node.run("acl", "revoke", ALICE, BOB, "--folder", top)
-                    self.put(f'fileinto {option} "{top}{separator}Pay";')
-                    for command in commands:
-                        self.alice.do(command.format(top))
-                    self.send(top)
-                    self.settle()
-                    self.assertNotIn(top, self.subjects())
-                    self.assertEqual((self.subjects(f"{top}/Pay"), self.rights(top), self.rights(f"{top}/Pay")), ([top], {}, {}))
         self.by_sieve("Fresh")
         self.assertEqual(self.rights("Fresh"), {BOB: WRITE})
+        self.alice.do("RENAME Private People")
+        self.by_sieve("Private/Pay")
+        self.assertEqual((self.subjects("Private/Pay"), self.rights("Private"), self.rights("Private/Pay")), (["filed"], {}, {}))
+
+    def test_the_rule_of_another_user_recreates_a_hidden_folder_hidden(self):
+        self.node.run("acl", "grant", ALICE, CAROL, "--rights", "write")
+        self.alice.do("DELETE Private")
+        self.put(f'fileinto :create "{ALICES}Private";', account=CAROL)
+        self.send("filed", to=CAROL)
+        self.settle()
+        self.assertEqual((self.subjects("Private"), self.rights("Private")), (["filed"], {CAROL: WRITE}))
+
+    def test_mail_for_a_missing_folder_reaches_the_inbox_only_if_nothing_is_hidden_from_its_readers(self):
+        def deliver(subject, action="keep", detail=""):
+            self.put(action + ";")
+            self.send(subject, to=ALICE.replace("@", detail + "@"))
+            self.settle()
+
+        deliver("ordinary", detail="+shop")
+        deliver("missing", 'fileinto "Private/Missing"')
+        deliver("invalid", 'fileinto :create "Private//Invalid"')
+        deliver("detail", detail="+Private/Missing")
+        self.assertEqual((self.subjects(), self.subjects("Private")), (["ordinary"], ["detail", "invalid", "missing"]))
+        self.alice.do("CREATE Unfiled")
+        self.alice.do("RENAME Private People")
+        deliver("renamed", 'fileinto "Private"')
+        deliver("renamed detail", detail="+Private")
+        self.assertEqual((self.subjects(), self.subjects("Unfiled")), (["ordinary"], []))
+        self.assertEqual((self.subjects('"Unfiled 2"'), self.rights("Unfiled 2")), (["renamed", "renamed detail"], {}))
 
     def test_a_folder_that_comes_back_is_no_more_open_than_it_was(self):
         """Carol has rights only on single folders, so nothing remembers that she could not read Team/Secret."""
@@ -208,6 +223,43 @@ class WaysIn(HiddenCase):
         (notice,) = self.mails()
         self.assertIn("  Diary/2026", notice.get_content())
         self.assertNotIn(MARKER, notice.get_content())
+        self.assertEqual((self.subjects(f"Diary/{MARKER}"), self.subjects("Diary/2026")), ([notice["Subject"]], []))
+
+    def share_with_carol_as_a_member(self):
+        self.node.run("list", "add", STAFF, CAROL)
+        self.node.run("acl", "grant", ALICE, STAFF, "--group", "--rights", "read")
+
+    def create_more_folders_than_grants_fit(self, top, users):
+        for number in range(2500 // users // 50 + 1):
+            self.alice.do(f"CREATE {top}/{number}" + "/a" * 49)
+
+    def test_a_full_access_list_ends_the_rights_that_it_cannot_restrict(self):
+        self.share_with_carol_as_a_member()
+        self.create_more_folders_than_grants_fit("Diary", users=2)
+        for user in (BOB, CAROL):
+            self.alice.do(f'SETACL Diary {user} ""')
+        self.node.run("user", "remove", "--yes", ALICE)
+        self.node.run("user", "undelete", ALICE)
+        self.alice = self.enterContext(RawImap(self.node.ports["imap"], ALICE, "posthorn"))
+        self.assertEqual((self.rights("Diary/0/a"), self.rights("Team")), ({}, {CAROL: "lrs"}))
+        self.assertNotIn("groups", self.node.call("acl.list", address=ALICE))
+        self.assertEqual(self.subjects(), ["Some of your folders are no longer shared", "Your mailbox is shared with fewer people"])
+
+    def test_a_reader_whose_exceptions_do_not_fit_comes_back_without_rights(self):
+        self.share_with_carol_as_a_member()
+        self.alice.do("CREATE Diary")
+        self.alice.do(f'SETACL Diary {CAROL} ""')
+        self.node.run("user", "remove", "--yes", CAROL)
+        self.create_more_folders_than_grants_fit("Diary", users=1)
+        self.node.run("user", "undelete", CAROL)
+        self.assertEqual(self.rights("Diary/0/a"), {BOB: WRITE})
+        self.assertNotIn("groups", self.node.call("acl.list", address=ALICE))
+
+    def test_a_folder_stays_hidden_from_a_reader_who_is_renamed(self):
+        """The new grant on all folders stands behind the exception in the access list."""
+        self.node.run("acl", "grant", ALICE, BOB, "--rights", "read")
+        self.node.run("user", "rename", BOB, "robert@example.test")
+        self.assertEqual((self.rights("Private"), self.rights("INBOX")), ({}, {"robert@example.test": "lrs"}))
 
     def test_mail_stays_hidden_if_its_new_folder_does_not_fit_into_the_access_list(self):
         """Each new level takes an entry for each of these users."""
@@ -310,6 +362,15 @@ class Answers(HiddenCase):
         for question, earlier, later in zip(questions + commands, before, answers()):
             with self.subTest(question=question):
                 self.assertEqual(later, earlier)
+
+    def test_a_hidden_name_is_refused_like_a_place_without_the_right_to_create(self):
+        self.node.run("acl", "grant", ALICE, BOB, "--folder", "Archive", "--rights", "read")
+        archive, work = (self.client.mailboxes(self.account)[name] for name in ("Archive", "Work"))
+        for command in ("CREATE {}", f'RENAME "{ALICES}Work" {{}}'):
+            self.assertEqual(*(self.ask_imap(command.format(f'"{ALICES}{name}"')) for name in ("Private", "Archive/New")))
+        for record in ({"name": "Private"}, {"name": "New", "parentId": archive}):
+            answer = self.ask("Mailbox/set", create={"a": record}, update={work: record})[1]
+            self.assertEqual((answer["notCreated"]["a"]["type"], answer["notUpdated"][work]["type"]), ("forbidden",) * 2)
 
     def test_what_is_hidden_is_refused_like_what_is_gone(self):
         self.hide_things()

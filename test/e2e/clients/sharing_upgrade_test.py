@@ -2,6 +2,7 @@
 
 import os
 import sys
+import time
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
@@ -30,6 +31,11 @@ class MixedCluster(OrganisationCase):
     def hidden(self):
         return sorted(row["folder"] for row in self.node.call("acl.list", address=ALICE)["grants"] if not row["rights"])
 
+    def is_new_folder_hidden(self):
+        name = f"New{time.monotonic_ns()}"
+        self.node.call("mailbox.prepare", address=ALICE, mailbox=name)
+        return name in self.hidden()
+
     def test_open_folders_are_closed_when_the_last_node_is_upgraded(self):
         self.nodes = self.make_nodes(3, program=[OLDER])
         await_fronts(self.without(self.nodes, form(self.nodes)))
@@ -51,6 +57,9 @@ class MixedCluster(OrganisationCase):
         wait_until(lambda: self.create("Private/Late") == "OK", "the new version", PATIENCE)
         self.give_all_leaders_to(last, self.nodes)
         self.assertEqual(self.hidden(), ["Private", "Private/Early", "Private/Late"])
+
+        # The older program may have renamed the hidden folder, and a rule may use any name.
+        wait_until(self.is_new_folder_hidden, "the migration of former names", PATIENCE)
 
 
 if __name__ == "__main__":

@@ -564,6 +564,8 @@ def write_grants(name):
         node.call("mailbox.rename", address=BOB, mailbox="Old", to="Private/Moved/Old")
         with JmapClient("127.0.0.1", node.ports["public-https"], BOB) as bob:
             assert bob.call("Mailbox/set", create={"new": {"name": "Doctor", "parentId": bob.mailboxes()["Private"]}})["created"]
+        node.call("mailbox.rename", address=BOB, mailbox="Private/Doctor", to="Doctor")
+        node.call("mailbox.prepare", address=BOB, mailbox="Restricted/Sub")
         node.run("acl", "revoke", BOB, ALICE, "--folder", "Trash")
         send(node, message("own"))
         wait_until(lambda: mails(node, "INBOX"), "the mail")
