@@ -39,10 +39,15 @@ std::string OriginalOfSentTo(std::string_view sent_to) {
   return original;
 }
 
+// A mailbox entry has no envelope. Of its targets only the copies for archives get a record of it (smtp::ChooseRoute).
+mail::Role RoleOfTarget(std::string_view prefix) {
+  return prefix.contains("\nX-Envelope-From: ") ? mail::Role::kArchive : mail::Role::kAddressee;
+}
+
 // A redirect keeps the envelope of its cause, but its recipients are the choice and the secret of the rule's owner.
 void AttributeToRule(mail::Envelope* envelope) {
   envelope->auth_account = envelope->owner.address;
-  envelope->protocol = "sieve";
+  envelope->protocol.clear();
   for (mail::Recipient& recipient : envelope->recipients) recipient.original.clear();
 }
 
@@ -85,12 +90,12 @@ Event ArrivalAt(const replog::EntryView& entry, queue::EnqueueEntry&& enqueue, r
                                                       .recipients = {},
                                                       .aliases = std::move(envelope.aliases),
                                                       .verdict = mail::FindVerdict(envelope.fields),
-                                                      .headline = {.footer = FooterOutcomeIn(envelope.fields)}});
+                                                      .headline = {.footer = FooterOutcomeIn(envelope.fields)},
+                                                      .is_of_rule = mail::IsSentByRule(envelope),
+                                                      .form = envelope.form});
   for (mail::Recipient& recipient : envelope.recipients) {
     if (recipient.original.empty()) recipient.original = OriginalOfSentTo(recipient.sent_to);
-    if (recipient.role == mail::Role::kPolicyCopy) recipient.original = "Copy of sent mail";
-    if (recipient.role == mail::Role::kTeamSentCopy) recipient.original = "Sent folder";
-    arrival.recipients.push_back({std::move(recipient.address), std::move(recipient.original)});
+    arrival.recipients.push_back({std::move(recipient.address), std::move(recipient.original), recipient.role});
   }
   return event;
 }
@@ -119,7 +124,8 @@ std::optional<Event> EventOfMailboxEntry(const replog::EntryView& entry) {
               .headline = {.footer = FooterOutcomeIn(direct.delivery.targets.front().prefix)}});
   for (const store::DeliverEntry::Target& target : direct.delivery.targets) {
     arrival.recipients.push_back({std::string(WithoutBrackets(FieldIn(target.prefix, "Delivered-To: "))),
-                                  OriginalOfSentTo(FieldIn(target.prefix, "\nX-Original-To: "))});
+                                  OriginalOfSentTo(FieldIn(target.prefix, "\nX-Original-To: ")),
+                                  RoleOfTarget(target.prefix)});
   }
   return event;
 }

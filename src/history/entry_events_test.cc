@@ -31,23 +31,24 @@ TEST(ArrivalOfQueueEntry, ARedirectIsOfTheLastRuleAndHasTheAddressesThatItNamed)
        .owner = {.address = "cy@a.test"},
        .redirectors = {"bob@a.test", "cy@a.test"}});
   EXPECT_EQ(arrival.auth_account, "cy@a.test");
-  EXPECT_EQ(arrival.protocol, "sieve");
+  EXPECT_TRUE(arrival.is_of_rule);
   EXPECT_THAT(arrival.recipients, ElementsAre(Arrival::Recipient{"home@far.test", ""},
                                               Arrival::Recipient{"member@a.test", "rfc822;all+2Bab@a.test"}));
 }
 
-TEST(ArrivalOfQueueEntry, AReplyIsOfTheAccountInItsAlias) {
-  const Arrival arrival =
-      ArrivalOfEnqueued({.recipients = {{.address = "you@far.test"}}, .aliases = {"bob@a.test"}, .protocol = "sieve"});
-  EXPECT_EQ(arrival.auth_account, "bob@a.test");
-  EXPECT_THAT(arrival.aliases, ElementsAre());
-}
-
-TEST(ArrivalOfQueueEntry, TheTextOfAnotherFieldMakesNoRedirect) {
-  const Arrival arrival = ArrivalOfEnqueued({.recipients = {{.address = "bob@a.test"}},
-                                             .fields = "X-Note: X-Sieve-Redirected-From: bob@a.test\r\n",
-                                             .auth_account = "ann@a.test"});
-  EXPECT_EQ(arrival.auth_account, "ann@a.test");
+TEST(ArrivalOfQueueEntry, AReplyIsOfItsOwnerInEitherForm) {
+  for (const mail::Form form : {mail::Form::kOld, mail::Form::kTyped}) {
+    const Arrival arrival = ArrivalOfEnqueued(
+        {.recipients = {{.address = "you@far.test"}, {.address = "boss@a.test", .role = mail::Role::kPolicyCopy}},
+         .origin = mail::Origin::kRule,
+         .owner = {.address = "bob@a.test"},
+         .form = form});
+    EXPECT_TRUE(arrival.is_of_rule);
+    EXPECT_EQ(arrival.auth_account, "bob@a.test");
+    EXPECT_EQ(arrival.helo, "");
+    EXPECT_THAT(arrival.aliases, ElementsAre());
+    EXPECT_EQ(arrival.recipients.back(), (Arrival::Recipient{"boss@a.test", "", mail::Role::kPolicyCopy}));
+  }
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "base/crc32c.h"
 #include "mail/address/address_domain.h"
 #include "mail/ascii.h"
+#include "mail/envelope/old_form.h"
 #include "queue/old_answer.h"
 
 namespace history {
@@ -25,10 +26,15 @@ enum class EventKind : std::uint8_t {
   kHeadline = 9,
   kRemoval = 10,       // As 5, with the reason in place of the verdict.
   kTypedOutcome = 11,  // As 3, with typed attempts.
+  kTypedArrival = 12,  // As 1, 2, 5 or 6, with a byte of flags and the roles.
 };
 
 constexpr std::uint8_t kTold = 0x80;        // As in docs/format/queue.md.
 constexpr std::uint8_t kHasAliases = 0x80;  // Beside an arrival's class.
+// The flags of a typed arrival.
+constexpr std::uint8_t kIsQueued = 1;
+constexpr std::uint8_t kIsJudged = 2;
+constexpr std::uint8_t kIsOfRule = 4;
 
 std::int64_t Micros(base::WallTime time) {
   return time.time_since_epoch().count();
@@ -42,18 +48,30 @@ base::Error Damaged() {
   return base::Error(base::Errc::kCorrupt, "an event of the history cannot be read");
 }
 
+// A removal has one plain recipient, and so needs no roles.
+bool IsTyped(const Arrival& arrival) {
+  return arrival.form == mail::Form::kTyped && arrival.removal.empty();
+}
+
 void Encode(const Arrival& arrival, base::Encoder& out) {
+  const bool is_typed = IsTyped(arrival);
+  if (is_typed) {
+    out.U8(static_cast<std::uint8_t>((arrival.queued ? kIsQueued : 0U) | (arrival.verdict.empty() ? 0U : kIsJudged) |
+                                     (arrival.is_of_rule ? kIsOfRule : 0U)));
+  }
   out.U8(static_cast<std::uint8_t>(static_cast<unsigned>(arrival.cls) | (arrival.aliases.empty() ? 0u : kHasAliases)));
   out.Varint(arrival.size_bytes);
-  for (const std::string* text : {&arrival.mail_id, &arrival.sender, &arrival.client_ip, &arrival.helo,
-                                  &arrival.auth_account, &arrival.protocol}) {
+  for (const std::string* text :
+       {&arrival.mail_id, &arrival.sender, &arrival.client_ip, &arrival.helo, &arrival.auth_account}) {
     out.Text(*text);
   }
+  out.Text(arrival.is_of_rule && !is_typed ? mail::kRuleMark : std::string_view(arrival.protocol));
   out.Varint(arrival.about.value());
   out.Varint(arrival.recipients.size());
   for (const Arrival::Recipient& recipient : arrival.recipients) {
     out.Text(recipient.address);
-    out.Text(recipient.original);
+    out.Text(is_typed ? recipient.original : mail::MarkedOriginal(recipient.role, recipient.original));
+    if (is_typed) out.U8(std::to_underlying(recipient.role));
   }
   if (!arrival.aliases.empty()) out.Varint(arrival.aliases.size());
   for (const std::string& alias : arrival.aliases) out.Text(alias);
@@ -70,6 +88,11 @@ bool Read(base::Decoder& in, Arrival* arrival, bool is_judged) {
                             &arrival->auth_account, &arrival->protocol}) {
     *text = in.Text();
   }
+  const bool is_typed = arrival->form == mail::Form::kTyped;
+  if (!is_typed && arrival->protocol == mail::kRuleMark) {
+    arrival->is_of_rule = true;
+    arrival->protocol.clear();
+  }
   arrival->about = replog::Index(in.Varint());
   const std::uint64_t count = in.Varint();
   if (!mail::IsClass(cls) || count > in.remaining() / 2) return false;
@@ -77,11 +100,20 @@ bool Read(base::Decoder& in, Arrival* arrival, bool is_judged) {
     Arrival::Recipient& recipient = arrival->recipients.emplace_back();
     recipient.address = in.Text();
     recipient.original = in.Text();
+    recipient.role = is_typed ? static_cast<mail::Role>(in.U8()) : mail::TakeMarkedRole(&recipient.original);
+    if (recipient.role > mail::kLastRole) return false;
   }
   const std::uint64_t aliases = (bits & kHasAliases) != 0 ? in.Varint() : 0;
   for (std::uint64_t i = 0; i < aliases && in.ok(); ++i) arrival->aliases.emplace_back(in.Text());
   if (is_judged) arrival->verdict = in.Text();
   return in.AtEnd() && is_judged == !arrival->verdict.empty();
+}
+
+bool ReadTyped(base::Decoder& in, Arrival* arrival) {
+  const std::uint8_t flags = in.U8();
+  arrival->queued = (flags & kIsQueued) != 0;
+  arrival->is_of_rule = (flags & kIsOfRule) != 0;
+  return flags <= (kIsQueued | kIsJudged | kIsOfRule) && Read(in, arrival, (flags & kIsJudged) != 0);
 }
 
 void Encode(const Outcome& outcome, base::Encoder& out) {
@@ -186,6 +218,7 @@ EventKind KindOf(const Event& event) {
   if (std::holds_alternative<Move>(event.what)) return EventKind::kMove;
   if (const Arrival* const arrival = event.arrival(); arrival != nullptr) {
     if (!arrival->removal.empty()) return EventKind::kRemoval;
+    if (IsTyped(*arrival)) return EventKind::kTypedArrival;
     if (!arrival->verdict.empty()) return arrival->queued ? EventKind::kJudgedQueued : EventKind::kJudgedDelivered;
     return arrival->queued ? EventKind::kQueued : EventKind::kDelivered;
   }
@@ -228,13 +261,19 @@ base::Result<Event> Event::Decode(std::string_view in) {
     case EventKind::kJudgedQueued: {
       const auto known = static_cast<EventKind>(kind);
       auto& arrival = event.what.emplace<Arrival>();
+      arrival.form = mail::Form::kOld;
       arrival.queued = known == EventKind::kQueued || known == EventKind::kJudgedQueued;
       is_good = Read(d, &arrival, known == EventKind::kJudgedDelivered || known == EventKind::kJudgedQueued);
       break;
     }
+    case EventKind::kTypedArrival:
+      is_good = ReadTyped(d, &event.what.emplace<Arrival>());
+      break;
     case EventKind::kRemoval: {
       auto& removed = event.what.emplace<Arrival>();
+      removed.form = mail::Form::kOld;
       is_good = Read(d, &removed, true);
+      removed.form = mail::Form::kTyped;
       removed.removal.swap(removed.verdict);
       break;
     }

@@ -23,6 +23,7 @@ struct Arrival {
   struct Recipient {
     std::string address;
     std::string original;  // ORCPT as given.
+    mail::Role role = mail::Role::kAddressee;
     friend bool operator==(const Recipient&, const Recipient&) = default;
   };
   bool queued = false;
@@ -42,6 +43,9 @@ struct Arrival {
   // Not empty: this is no arrival. A retention rule has removed the mail from the mailbox of its one recipient, for
   // this reason. The event says all that an arrival does, because the mail is mostly older than the history.
   std::string removal{};
+  bool is_of_rule = false;  // A script of `auth_account` has chosen the recipients.
+  // In Form::kOld, the copy for an archive looks like that of an addressee.
+  mail::Form form = mail::Form::kTyped;
   friend bool operator==(const Arrival&, const Arrival&) = default;
 };
 

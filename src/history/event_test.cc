@@ -35,11 +35,19 @@ std::vector<Event> Samples() {
   judged.verdict = "suspect; score 7.5; spf_fail 7.5 (x.test does not allow 192.0.2.1)";
   Arrival judged_at_once = arrival;
   judged_at_once.verdict = "normal; score 0.0";
+  Arrival of_rule = judged;
+  of_rule.is_of_rule = true;
+  of_rule.protocol.clear();
+  of_rule.recipients.push_back({"boss@example.test", "", mail::Role::kPolicyCopy});
+  Arrival old = of_rule;
+  old.form = mail::Form::kOld;
   return {
       at(arrival),
       at(queued),
       at(judged),
       at(judged_at_once),
+      at(of_rule),
+      at(old),
       at(Outcome{.mail = replog::Index(5),
                  .notice = replog::Index(300),
                  .recipients = {{.recipient = 1,

@@ -50,6 +50,8 @@ void AddEnvelope(json::object* out, const mail::Envelope& envelope) {
   (*out)["sender"] = JsonText(envelope.sender);
   (*out)["recipients"] = std::move(recipients);
   (*out)["class"] = mail::ToString(envelope.cls);
+  (*out)["origin"] = mail::NameOf(envelope.origin);
+  if (!envelope.owner.address.empty()) (*out)["owner"] = JsonText(envelope.owner.address);
   (*out)["received"] = JsonTime(envelope.received);
   json::object client{{"ip", JsonText(envelope.client_ip)},
                       {"helo", JsonText(envelope.helo)},
@@ -61,6 +63,7 @@ void AddEnvelope(json::object* out, const mail::Envelope& envelope) {
 json::object DescribeRecipient(const mail::Recipient& to, const queue::SavedMail::Recipient& slot) {
   json::object out;
   out["address"] = JsonText(to.address);
+  out["role"] = mail::RulesOf(to.role).name;
   out["state"] = ToString(slot.state);
   out["attempts"] = slot.attempts;
   if (slot.state == queue::RecipientState::kWaiting) out["next_attempt"] = JsonTime(slot.next_attempt);

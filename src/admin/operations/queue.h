@@ -29,6 +29,8 @@ inline constexpr Shape kQueuedMail{"QueuedMail", {{kInteger, {"recipients"}},
     {List(kQueuedRecipient), {"first_recipients"}}, {Optional(kText), {"last_answer"}}}, &kQueueEntry};
 inline constexpr Shape kQueuedMailDetails{"QueuedMailDetails", {
     {kText, {"received_at", "client_ip", "helo", "account", "protocol"}},
+    {Optional(kText), {"origin"}, "Such as `smtp`, `submission`, `rule` or `notice`"},
+    {Optional(kText), {"owner"}, "The account that has sent it, or whose rule has"},
     {List(kQueuedRecipient), {"recipients"}}}, &kQueueEntry};
 inline constexpr Shape kQueue{"Queue", {{List(kQueuedMail), {"mails"}}, {kInteger, {"examined"}}, kNext, kMissing}};
 inline constexpr Shape kQueueGroup{"QueueGroup", {{kText, {"key", "last_answer"}},
@@ -205,6 +207,8 @@ inline constexpr Shape kTracedRecipient{"TracedRecipient", {{kText, {"address"}}
     {Optional(kFate), {"now"}}, {Optional(kText), {"original", "answer", "ended", "destination", "next_attempt"}},
     {Optional(kHeldFor), {"hold"}}, {Optional(kOutcome), {"outcome"}, "The answer as values"},
     {Optional(kBool), {"rejected"}, "A moderator has removed it"},
+    {Optional(OneOf("addressee|list_post|list_rest|list_member|archive|addressed_archive|policy_copy|"
+     "team_sent_copy|forwarded|returned")), {"role"}},
     {Optional(kInteger), {"next_in_seconds"}}}, &kPause};
 inline constexpr Shape kAttempt{"Attempt", {{kFate, {"state"}},
     {Optional(kText), {"relay", "tls", "answer", "next_attempt"}}, {Optional(kBool), {"sender_told"}},

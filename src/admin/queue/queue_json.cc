@@ -145,6 +145,8 @@ json::object QueuedMailDetails(const QueuedMail& mail, base::WallTime now) {
   out["helo"] = JsonText(mail.envelope.helo);
   out["account"] = JsonText(mail.envelope.auth_account);
   out["protocol"] = JsonText(mail.envelope.protocol);
+  out["origin"] = mail::NameOf(mail.envelope.origin);
+  if (!mail.envelope.owner.address.empty()) out["owner"] = JsonText(mail.envelope.owner.address);
   json::array recipients;
   for (const RecipientStatus& recipient : mail.recipients) recipients.push_back(ToJson(recipient, now));
   out["recipients"] = std::move(recipients);

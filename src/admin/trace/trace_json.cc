@@ -12,6 +12,7 @@
 #include "admin/queue/queue_json.h"
 #include "admin/queue/queue_selection.h"
 #include "admin/trace/attempt_json.h"
+#include "mail/envelope/old_form.h"
 #include "mail/text/text.h"
 #include "queue/delivery_log.h"
 
@@ -191,10 +192,17 @@ void AddWait(const queue::RecipientStatus& recipient, base::WallTime now, mail::
   AddPause(recipient, now, out);
 }
 
-json::object ToJson(const Arrival::Recipient& recipient, const RecipientFate& fate, mail::Form form) {
+json::object ToJson(const Arrival& arrival, std::size_t index, const RecipientFate& fate, mail::Form form) {
+  const Arrival::Recipient& recipient = arrival.recipients[index];
   json::object out;
   out["address"] = JsonText(recipient.address);
-  AddText("original", recipient.original, &out);
+  if (arrival.form == mail::Form::kTyped) {
+    AddText("original", recipient.original, &out);
+    out["role"] = mail::RulesOf(recipient.role).name;
+  } else {
+    // An older node may have asked, and hides a copy of sent mail only by its mark.
+    AddText("original", mail::MarkedOriginal(recipient.role, recipient.original), &out);
+  }
   out["attempts"] = fate.attempts;
   SetAttempt(fate.last, form, &out);
   if (fate.removed) {
@@ -224,7 +232,7 @@ void AddArrival(const Event& event, const Arrival& arrival, json::object* out) {
   AddText("footer", arrival.headline.footer, out);
   AddText("client_ip", arrival.client_ip, out);
   AddText("helo", arrival.helo, out);
-  AddText(arrival.protocol == "sieve" ? "rule_of" : "account", arrival.auth_account, out);
+  AddText(arrival.is_of_rule ? "rule_of" : "account", arrival.auth_account, out);
   AddText("protocol", arrival.protocol, out);
   if (!arrival.aliases.empty()) {
     (*out)["aliases"] = JsonTexts(arrival.aliases);
@@ -244,9 +252,10 @@ json::array Recipients(const TracedMail& mail, const std::optional<queue::Queued
   for (std::size_t i = 0; i < count; ++i) {
     json::object row;
     if (arrival != nullptr) {
-      row = ToJson(arrival->recipients[i], fates[i], form);
+      row = ToJson(*arrival, i, fates[i], form);
     } else {
       row["address"] = JsonText(queued->recipients[i].address);
+      row["role"] = mail::RulesOf(queued->envelope.recipients[i].role).name;
       row["attempts"] = queued->recipients[i].attempts;
     }
     if (arrival != nullptr && !arrival->removal.empty()) {
@@ -276,6 +285,13 @@ json::object ToJson(const TracedMail& mail, const gateway::Queues& queues, base:
   out["events"] = std::move(events);
   if (mail.has_more_events) out["more_events"] = true;
   return out;
+}
+
+std::optional<mail::Role> TracedRole(const json::object& recipient) {
+  if (recipient.contains("role")) return mail::RoleNamed(StringIn(recipient, "role"));
+  std::string original = StringIn(recipient, "original");
+  const mail::Role marked = mail::TakeMarkedRole(&original);
+  return marked == mail::Role::kAddressee ? std::nullopt : std::optional(marked);
 }
 
 base::WallTime TracedTime(const json::object& row) {

@@ -15,4 +15,8 @@ boost::json::object ToJson(const history::TracedMail& mail, const gateway::Queue
 // Of such a mail, or of one of its events. A mail whose arrival is no longer kept has the time 0.
 base::WallTime TracedTime(const boost::json::object& row);
 
+// Returns the role in a row of `recipients`. Returns nothing for old mail, where only the settings tell an archive from
+// an addressee.
+std::optional<mail::Role> TracedRole(const boost::json::object& recipient);
+
 }  // namespace admin

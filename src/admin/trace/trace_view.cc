@@ -84,7 +84,10 @@ bool CutMailDown(json::object* mail, const std::set<std::string>& seen, const st
   const bool has_recipient = KeepOnly(mail, "recipients", [&](json::value* row) {
     const std::string address = AddressOfRow(*row);
     const std::string named = NamedAddressOf(*row);
-    const bool is_visible = is_sender && !archives.contains(address);
+    const std::optional<mail::Role> role = TracedRole(row->as_object());
+    const bool is_visible =
+        is_sender && !(role ? mail::RulesOf(*role).is_hidden_from_sender : archives.contains(address));
+    if (!seen.contains(address)) row->as_object().erase("role");
     if (seen.contains(address) || (is_visible && named == address)) {
       shown.insert(address);
       HideFiling(seen, row);

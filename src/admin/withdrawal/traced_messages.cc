@@ -119,13 +119,14 @@ Task<Result<>> TracedMessages::AddRecipients(const json::object* entry, bool is_
     if (turn.IsOver()) co_await turn.Pass();
     const std::string address = StringIn(rows[i].as_object(), "address");
     const std::string original = StringIn(rows[i].as_object(), "original");
-    if (original == "Sent folder" || address == routing::kDiscardAddress || std::ranges::binary_search(archives, i))
-      continue;
+    const std::optional<mail::Role> role = TracedRole(rows[i].as_object());
+    const bool stays = role ? !mail::RulesOf(*role).is_withdrawable : std::ranges::binary_search(archives, i);
+    if (stays || address == routing::kDiscardAddress) continue;
     if (viewer_.AccountAddressOf(address, time).empty()) {
       // A domain's administrator does not see the members of the lists that a user has written to.
       if (!takes_remote || (!sees_all() && !original.empty() && !original.ends_with(';' + address))) continue;
       if (!domain_archives_) domain_archives_ = accounts::ArchivesOfAllDomains(*parts_->site);
-      if (domain_archives_->contains(address)) continue;
+      if (!role && domain_archives_->contains(address)) continue;
       message->relayed += StringIn(rows[i].as_object(), "now") == "delivered" ? 1 : 0;
     } else {
       ASSIGN_OR_CO_RETURN(const auto owner, co_await FindOwner(address, time));

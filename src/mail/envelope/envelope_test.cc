@@ -2,6 +2,7 @@
 
 #include <fstream>
 #include <iterator>
+#include <utility>
 
 #include <gtest/gtest.h>
 
@@ -27,7 +28,9 @@ Envelope FullEnvelope() {
       .helo = "client.example",
       .auth_account = "alice@example.test",
       .protocol = "UTF8SMTPSA",
-      .received = base::WallTime(std::chrono::microseconds(1'700'000'000'123'456))};
+      .received = base::WallTime(std::chrono::microseconds(1'700'000'000'123'456)),
+      .origin = Origin::kSubmission,
+      .owner = {.address = "alice@example.test"}};
 }
 
 Envelope EnvelopeOfList() {
@@ -37,12 +40,29 @@ Envelope EnvelopeOfList() {
   return envelope;
 }
 
+Envelope InOldForm(Envelope envelope) {
+  envelope.form = Form::kOld;
+  return envelope;
+}
+
+Envelope EnvelopeWithEachRole() {
+  Envelope envelope = FullEnvelope();
+  for (std::uint8_t role = 0; role <= std::to_underlying(kLastRole); ++role)
+    envelope.recipients.push_back({.address = "one@example.test", .role = static_cast<Role>(role)});
+  envelope.recipients.push_back({.address = "team@a.test", .role = Role::kListRest, .list_note = "0ann@a.test"});
+  envelope.recipients.push_back({.address = "vault@a.test", .role = Role::kArchive, .shard = "1.2@shards.invalid"});
+  envelope.origin = kLastOrigin;
+  envelope.owner = {decltype(Owner::id)(0x700000009), "cy@example.test"};
+  envelope.redirectors = {"bob@example.test", "cy@example.test"};
+  return envelope;
+}
+
 TEST(Envelope, TheGoldenOneIsReadAndWritten) {
   std::ifstream file("test/golden/envelope-4", std::ios::binary);
   const std::string golden(std::istreambuf_iterator<char>(file), {});
-  EXPECT_EQ(DecodeEnvelope(golden).value_or(Envelope()), EnvelopeOfList());
+  EXPECT_EQ(DecodeEnvelope(golden).value_or(Envelope()), InOldForm(EnvelopeOfList()));
   std::string bytes;
-  Encode(EnvelopeOfList(), bytes);
+  Encode(InOldForm(EnvelopeOfList()), bytes);
   // Version 5 adds a role and an empty note for each recipient.
   EXPECT_EQ(bytes, '\5' + golden.substr(1) + std::string(2 * EnvelopeOfList().recipients.size(), '\0'));
 }
@@ -52,13 +72,13 @@ TEST(Envelope, KeepsNoAddressOfTheOneThatWasReadBefore) {
   shorter.recipients[2].sent_to = shorter.recipients[3].sent_to = "";
   std::string bytes;
   Encode(shorter, bytes);
-  Envelope decoded = EnvelopeOfList();
+  Envelope decoded = EnvelopeWithEachRole();
   ASSERT_TRUE(DecodeEnvelope(bytes, &decoded).has_value());
   EXPECT_EQ(decoded, shorter);
 }
 
 TEST(Envelope, ReadsBackWhatWasWritten) {
-  for (const Envelope& envelope : {Envelope{}, FullEnvelope(), EnvelopeOfList()}) {
+  for (const Envelope& envelope : {Envelope{}, FullEnvelope(), EnvelopeOfList(), EnvelopeWithEachRole()}) {
     std::string bytes;
     Encode(envelope, bytes);
     const auto decoded = DecodeEnvelope(bytes);
@@ -69,7 +89,7 @@ TEST(Envelope, ReadsBackWhatWasWritten) {
 
 // Each version has added its bytes at the end.
 TEST(Envelope, OfEachEarlierVersionIsRead) {
-  Envelope envelope = FullEnvelope();
+  Envelope envelope = InOldForm(FullEnvelope());
   envelope.recipients = {{.address = "ann@a.test"}};
   envelope.aliases.clear();
   envelope.fields.clear();
@@ -79,7 +99,7 @@ TEST(Envelope, OfEachEarlierVersionIsRead) {
   for (const std::size_t added_bytes : {2, 2, 1, 1}) {
     bytes.resize(bytes.size() - added_bytes);
     bytes[0] -= 1;
-    Envelope decoded = FullEnvelope();
+    Envelope decoded = EnvelopeWithEachRole();
     ASSERT_TRUE(DecodeEnvelope(bytes, &decoded).has_value()) << +bytes[0];
     EXPECT_EQ(decoded, envelope) << +bytes[0];
   }
@@ -87,7 +107,7 @@ TEST(Envelope, OfEachEarlierVersionIsRead) {
 
 TEST(Envelope, TurnsEveryCutIntoAnError) {
   std::string bytes;
-  Encode(EnvelopeOfList(), bytes);
+  Encode(EnvelopeWithEachRole(), bytes);
   for (std::size_t size = 0; size < bytes.size(); ++size) {
     const auto decoded = DecodeEnvelope(std::string_view(bytes).substr(0, size));
     ASSERT_FALSE(decoded.has_value()) << size;
@@ -103,7 +123,7 @@ TEST(Envelope, RefusesBytesAfterItsEnd) {
 }
 
 TEST(Envelope, KeepsTheRolesOfAListInVersion5) {
-  Envelope envelope = FullEnvelope();
+  Envelope envelope = InOldForm(FullEnvelope());
   envelope.recipients.push_back({.address = "team@a.test", .role = Role::kListRest, .list_note = "0ann@a.test"});
   std::string bytes;
   Encode(envelope, bytes);
@@ -114,7 +134,7 @@ TEST(Envelope, KeepsTheRolesOfAListInVersion5) {
 TEST(Envelope, RefusesAVersionOfTheFuture) {
   std::string bytes;
   Encode(FullEnvelope(), bytes);
-  bytes[0] = 6;
+  bytes[0] = 7;
   EXPECT_EQ(DecodeEnvelope(bytes).error().code(), base::Errc::kUnsupported);
 }
 
@@ -128,9 +148,21 @@ TEST(Envelope, RefusesValuesThatDoNotExist) {
   }
 }
 
+TEST(Envelope, RefusesARoleOrAnOriginThatDoesNotExist) {
+  Envelope of_origin = FullEnvelope();
+  of_origin.origin = static_cast<Origin>(std::to_underlying(kLastOrigin) + 1);
+  Envelope of_role = FullEnvelope();
+  of_role.recipients.back().role = static_cast<Role>(std::to_underlying(kLastRole) + 1);
+  for (const Envelope& envelope : {of_origin, of_role}) {
+    std::string bytes;
+    Encode(envelope, bytes);
+    EXPECT_EQ(DecodeEnvelope(bytes).error().code(), base::Errc::kCorrupt);
+  }
+}
+
 TEST(Envelope, TakesNoMemoryForACountItCannotHold) {
   std::string bytes;
-  Encode(Envelope{}, bytes);
+  Encode(InOldForm({}), bytes);
   bytes.resize(bytes.size() - 3);  // Both counts, and the length of the fields.
   base::Encoder(bytes).Varint(~std::uint64_t{0} / 2);
   EXPECT_EQ(DecodeEnvelope(bytes).error().code(), base::Errc::kCorrupt);

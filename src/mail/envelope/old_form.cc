@@ -27,6 +27,20 @@ constexpr std::string_view kRedirectField = "X-Sieve-Redirected-From: ";
 constexpr std::string_view kRuleReportField = "X-Sieve-Report: failure\r\n";
 constexpr std::string_view kPostmasterOriginal = "rfc822;postmaster@";
 
+void WriteMark(Recipient* recipient) {
+  recipient->original = std::string(MarkedOriginal(recipient->role, recipient->original));
+  if (!recipient->shard.empty()) recipient->original = std::string(kShardMark) + std::exchange(recipient->shard, {});
+  if (recipient->role > Role::kListMember) recipient->role = Role::kAddressee;
+}
+
+void ReadMark(Recipient* recipient) {
+  if (recipient->role != Role::kAddressee) return;
+  recipient->role = TakeMarkedRole(&recipient->original);
+  if (!recipient->original.starts_with(kShardMark) || recipient->original == kShardMark) return;
+  recipient->role = Role::kArchive;
+  recipient->shard = std::exchange(recipient->original, {}).substr(kShardMark.size());
+}
+
 std::vector<std::string> RedirectorsIn(std::string_view fields) {
   std::vector<std::string> accounts;
   for (std::size_t at = fields.find(kRedirectField); at != std::string_view::npos;
@@ -87,25 +101,14 @@ void ReadMarks(Envelope* envelope) {
   envelope->aliases.erase(envelope->aliases.begin());
 }
 
-void WriteMark(Recipient* recipient) {
-  if (recipient->role == Role::kPolicyCopy) recipient->original = kPolicyCopyMark;
-  if (recipient->role == Role::kTeamSentCopy) recipient->original = kTeamSentCopyMark;
-  if (!recipient->shard.empty()) recipient->original = std::string(kShardMark) + std::exchange(recipient->shard, {});
-  if (recipient->role > Role::kListMember) recipient->role = Role::kAddressee;
+std::string_view MarkedOriginal(Role role, std::string_view original) {
+  if (role == Role::kPolicyCopy) return kPolicyCopyMark;
+  return role == Role::kTeamSentCopy ? kTeamSentCopyMark : original;
 }
 
-void ReadMark(Recipient* recipient) {
-  if (recipient->original == kPolicyCopyMark) {
-    recipient->role = Role::kPolicyCopy;
-  } else if (recipient->original == kTeamSentCopyMark) {
-    recipient->role = Role::kTeamSentCopy;
-  } else if (recipient->original.starts_with(kShardMark)) {
-    recipient->role = Role::kArchive;
-    recipient->shard = recipient->original.substr(kShardMark.size());
-  } else {
-    return;
-  }
-  recipient->original.clear();
+Role TakeMarkedRole(std::string* original) {
+  if (*original != kPolicyCopyMark && *original != kTeamSentCopyMark) return Role::kAddressee;
+  return std::exchange(*original, {}) == kPolicyCopyMark ? Role::kPolicyCopy : Role::kTeamSentCopy;
 }
 
 }  // namespace mail

@@ -23,8 +23,9 @@ Envelope WithMarks(Envelope envelope);
 // addressees (see queue::MailQueue::SetArchiveFinder). The owner gets no id.
 void ReadMarks(Envelope* envelope);
 
-// The same for one recipient.
-void WriteMark(Recipient* recipient);
-void ReadMark(Recipient* recipient);
+// The history and the traces of older nodes have the marks of sent copies in the place of ORCPT too.
+std::string_view MarkedOriginal(Role role, std::string_view original);
+// Returns the role that `original` marks, and then clears it. Otherwise returns Role::kAddressee.
+Role TakeMarkedRole(std::string* original);
 
 }  // namespace mail

@@ -20,7 +20,7 @@ constexpr std::array<RoleRules, std::to_underlying(kLastRole) + 1> kRules{{
     {"list_member",       false, false, false, kAll,        true,       true},
     {"archive",           true,  true,  false, kAll,        false,      false},
     {"addressed_archive", true,  false, false, kAll,        true,       false},
-    {"policy_copy",       true,  true,  true,  kMayNotSend, false,      false},
+    {"policy_copy",       true,  true,  true,  kMayNotSend, false,      true},
     {"team_sent_copy",    true,  true,  true,  kNone,       false,      false},
     {"forwarded",         false, false, false, kAll,        true,       true},
     {"returned",          false, false, false, kSiteOnly,   true,       true},

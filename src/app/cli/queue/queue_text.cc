@@ -201,6 +201,8 @@ std::string QueuedMailText(const json::object& mail) {
       {"received", fmt::format("{} from {} ({}) with {}", TextOf(mail, "received_at"), TextOf(mail, "client_ip"),
                                TextOf(mail, "helo"), TextOf(mail, "protocol"))},
       {"account", TextOf(mail, "account")},
+      {"origin", TextOf(mail, "origin")},
+      {"owner", TextOf(mail, "owner")},
   };
   std::string text;
   for (const auto& [name, value] : facts) {

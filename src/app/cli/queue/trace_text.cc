@@ -15,6 +15,7 @@
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
 #include "mail/delivery_status.h"
+#include "mail/envelope/role.h"
 
 namespace app {
 
@@ -39,6 +40,13 @@ std::string AcceptedText(const json::object& mail) {
     text = "generated: a bounce or other DSN about " + about;
   text += fmt::format("; class {}, {}", TextOf(mail, "class"), ReadableBytes(NumberOf(mail, "bytes")));
   return text + (TextOf(mail, "path") == "direct" ? ", delivered at once" : ", queued");
+}
+
+// Returns words only for the copies that the site has added.
+std::string RoleText(std::string_view name) {
+  const mail::Role role = mail::RoleNamed(name).value_or(mail::Role::kAddressee);
+  if (role == mail::Role::kArchive) return " (archive)";
+  return mail::IsCopyOfSentMail(role) ? " (copy of sent mail)" : "";
 }
 
 }  // namespace
@@ -225,7 +233,7 @@ std::string TracedMailText(const json::object& mail) {
     const std::string original = TextOf(recipient, "original");
     const std::string address = TextOf(recipient, "address");
     const std::string plain = mail::FromXtext(original.substr(original.find(';') + 1));
-    const std::string for_whom = plain.empty() ? "" : fmt::format(" (for {})", plain);
+    const std::string for_whom = plain.empty() ? RoleText(TextOf(recipient, "role")) : fmt::format(" (for {})", plain);
     const bool is_direct = TextOf(mail, "path") == "direct";
     const bool is_local = is_direct || !LocalDeliveryText(recipient).empty();
     std::string fate = FateText(recipient, is_direct);
