@@ -25,7 +25,8 @@ struct DeliveryMetrics {
 struct NoticeMetrics {
   base::Counter* failed;
   base::Counter* delayed;
-  base::Counter* delivered;  // Or relayed.
+  base::Counter* delivered;                        // Or relayed.
+  base::Counter* failed_archive_copies = nullptr;  // They are held, and no notice is sent.
 
   base::Counter* Of(mail::DsnAction action) const;
 };

@@ -52,4 +52,21 @@ async::Task<base::Result<std::vector<routing::Destination>>> LookUpAgain(
   co_return found;
 }
 
+async::Task<base::Result<std::vector<routing::Destination>>> LookUpArchive(
+    std::shared_ptr<const routing::AddressBook> book, gateway::Client* mailboxes, std::string address) {
+  ASSIGN_OR_CO_RETURN(std::vector<routing::Destination> found, co_await LookUpAgain(book, mailboxes, address));
+  std::erase_if(found, std::mem_fn(&routing::Destination::is_discard));
+  const auto parsed = mail::Address::Parse(address, mail::kStoredAddress);
+  if (!parsed) co_return found;
+  const std::string account = book->AccountOf(*parsed);
+  ASSIGN_OR_CO_RETURN(const routing::Expansion named,
+                      co_await routing::LookUp(book, *parsed, routing::LookupOf::kQueuedRecipient));
+  const auto leads_to_it = [&account](const std::vector<routing::Destination>& destinations) {
+    return std::ranges::count(destinations, account, &routing::Destination::account) > 0;
+  };
+  if (!account.empty() && !book->OtherAddressOf(account) && leads_to_it(named.destinations) && !leads_to_it(found))
+    found.clear();
+  co_return found;
+}
+
 }  // namespace deliver

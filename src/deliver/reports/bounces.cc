@@ -116,29 +116,10 @@ async::Task<base::Result<>> Bounces::Record(queue::Claim claim, std::vector<queu
     const auto unknown = std::ranges::count_if(outcomes, IsUnknownRecipient);
     for (std::ptrdiff_t i = 0; i < unknown; ++i) options_.on_unknown_recipient(claim.envelope.auth_account);
   }
-  std::map<std::uint32_t, bool> archive_copies;
-  if (std::ranges::any_of(outcomes, HasFailed)) archive_copies = FindArchiveCopies(claim);
   std::vector<mail::DsnRecipient> told;
   for (std::size_t i = 0; i < decisions.size(); ++i) {
     const mail::Recipient& recipient = claim.envelope.recipients[outcomes[i].recipient];
-    if (decisions[i].state == queue::RecipientState::kHeld && mail::IsCopyOfSentMail(recipient.role)) {
-      if (outcomes[i].outcome == queue::Outcome::kQuarantined) continue;
-      decisions[i].attempt.failed_copy = queue::FailedCopy::kSentMail;
-      decisions[i].attempt.hold = queue::Hold::kFailedCopy;
-      held_copies_.Add(claim.id, outcomes[i].recipient);
-      continue;
-    }
-    const bool is_failed_archive_copy = HasFailed(outcomes[i]) && archive_copies.contains(outcomes[i].recipient);
-    if (is_failed_archive_copy) {
-      decisions[i].attempt.failed_copy = queue::FailedCopy::kArchive;
-      decisions[i].attempt.hold = queue::Hold::kFailedArchiveCopy;
-    }
-    if (options_.on_unreported && recipient.notify == mail::kNotifyNever &&
-        outcomes[i].outcome != queue::Outcome::kQuarantined) {
-      options_.on_unreported(claim, decisions[i]);
-    }
-    if (is_failed_archive_copy) continue;
-    if (HasFailed(outcomes[i]) && co_await KeepsForwarded(&claim, &decisions[i])) continue;
+    if (HoldFailedCopy(recipient.role, outcomes[i], &decisions[i])) continue;
     const std::optional<mail::DsnAction> action = Settle(claim, outcomes[i], &decisions[i]);
     if (!action.has_value()) continue;
     decisions[i].told = true;
@@ -157,20 +138,12 @@ async::Task<base::Result<>> Bounces::Record(queue::Claim claim, std::vector<queu
   co_return co_await queue_->Record(std::move(claim), std::move(decisions), std::move(notice));
 }
 
-std::optional<std::string> Bounces::WarningOfHeldCopies() const {
-  const std::optional<queue::QueueId> id = held_copies_.FindStillHeld(*queue_);
-  if (!id) return std::nullopt;
-  return fmt::format(
-      "copies of sent mail are held because they could not be delivered; `posthorn queue show {0}` says why of the last "
-      "one, and `posthorn queue release {0}` tries it again",
-      id->ToString());
-}
-
 std::vector<queue::RecipientOutcome> Bounces::HoldCopiesOfFormerArchives(const queue::Claim& claim) const {
   std::vector<queue::RecipientOutcome> outcomes;
-  if (!claim.was_released) return outcomes;
-  for (const auto& [recipient, is_archive] : FindArchiveCopies(claim)) {
-    if (is_archive) continue;
+  if (!claim.was_released || !options_.is_still_archive) return outcomes;
+  for (const std::uint32_t recipient : claim.recipients) {
+    const mail::Recipient& copy = claim.envelope.recipients[recipient];
+    if (copy.role != mail::Role::kArchive || options_.is_still_archive(claim.envelope, copy)) continue;
     outcomes.push_back({.recipient = recipient,
                         .outcome = queue::Outcome::kQuarantined,
                         .answer = "this address is no longer an archive",
@@ -179,36 +152,16 @@ std::vector<queue::RecipientOutcome> Bounces::HoldCopiesOfFormerArchives(const q
   return outcomes;
 }
 
-std::map<std::uint32_t, bool> Bounces::FindArchiveCopies(const queue::Claim& claim) const {
-  std::map<std::uint32_t, bool> copies;
-  const auto is_unreported = [&claim](std::uint32_t recipient) {
-    return NotifyOf(claim, recipient) == mail::kNotifyNever;
-  };
-  if (!options_.archive_copies || std::ranges::none_of(claim.recipients, is_unreported)) return copies;
-  const std::vector<std::uint32_t> archives = options_.archive_copies(claim.envelope);
-  const std::optional<queue::QueuedMail> queued = queue_->Show(claim.id);
-  for (const std::uint32_t recipient : claim.recipients) {
-    if (!is_unreported(recipient) || mail::IsCopyOfSentMail(claim.envelope.recipients[recipient].role)) continue;
-    const bool is_archive = std::ranges::binary_search(archives, recipient);
-    if (is_archive || (queued && queued->recipients[recipient].last.failed_copy == queue::FailedCopy::kArchive))
-      copies[recipient] = is_archive;
-  }
-  return copies;
-}
-
-async::Task<bool> Bounces::KeepsForwarded(const queue::Claim* claim, queue::Decision* decision) const {
-  constexpr std::chrono::minutes kRetryAfter{5};
-  if (decision->state != queue::RecipientState::kHeld || !options_.return_to_forwarder) co_return false;
-  const base::Result<bool> is_kept = co_await options_.return_to_forwarder(claim, decision->recipient);
-  if (is_kept && !*is_kept) co_return false;
-  decision->state = is_kept ? queue::RecipientState::kBounced : queue::RecipientState::kWaiting;
-  decision->attempt.hold.reset();
-  if (is_kept) {
-    decision->attempt.answer += "; the mail stays with the account that forwards it";
-  } else {
-    decision->next_attempt = clock_->WallNow() + kRetryAfter;
-  }
-  co_return true;
+bool Bounces::HoldFailedCopy(mail::Role role, const queue::RecipientOutcome& outcome, queue::Decision* decision) const {
+  if (!HasFailed(outcome) || !mail::RulesOf(role).is_held_on_failure) return false;
+  const bool is_archive = mail::IsArchive(role);
+  // A deferral notes it too, because an old envelope does not tell the copy once its archive is unset.
+  if (role == mail::Role::kArchive) decision->attempt.failed_copy = queue::FailedCopy::kArchive;
+  if (decision->state != queue::RecipientState::kHeld) return false;
+  decision->attempt.failed_copy = is_archive ? queue::FailedCopy::kArchive : queue::FailedCopy::kSentMail;
+  decision->attempt.hold = is_archive ? queue::Hold::kFailedArchiveCopy : queue::Hold::kFailedCopy;
+  if (is_archive && options_.metrics.failed_archive_copies != nullptr) options_.metrics.failed_archive_copies->Add();
+  return true;
 }
 
 std::optional<mail::DsnAction> Bounces::Settle(const queue::Claim& claim, const queue::RecipientOutcome& outcome,

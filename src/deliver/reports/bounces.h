@@ -4,7 +4,6 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,7 +15,6 @@
 #include "deliver/reports/bounce_recipients.h"
 #include "mail/delivery_status.h"
 #include "queue/mail_queue.h"
-#include "queue/recently_held.h"
 
 namespace deliver {
 
@@ -29,10 +27,8 @@ struct NoticesOptions {
   NoticeRecipients recipients_of{};                   // Null: a notice goes to the address as it stands.
   // Sees each recipient that does not exist, of mail that an account of ours has sent. May be empty.
   std::function<void(const std::string& account)> on_unknown_recipient{};
-  // Returns the recipients that are archives now, ascending. Null: there are none.
-  std::function<std::vector<std::uint32_t>(const mail::Envelope&)> archive_copies{};
-  // Sees the result of each attempt for a recipient with NOTIFY=NEVER, unless it is quarantined. May be empty.
-  std::function<void(const queue::Claim&, const queue::Decision&)> on_unreported{};
+  // Whether an archive's copy still has the address of an archive of its mail. Null: it has.
+  std::function<bool(const mail::Envelope&, const mail::Recipient&)> is_still_archive{};
   NoticeMetrics metrics{};
   // The address that leads to whoever had a sender's address at that time. Nothing: it would lead to its next owner,
   // so the postmaster is told. Null: the same address.
@@ -66,17 +62,13 @@ class Bounces {
 
   // As MailQueue::Record, with the notice that the outcomes ask for. To be called where cancellation waits.
   async::Task<base::Result<>> Record(queue::Claim claim, std::vector<queue::RecipientOutcome> outcomes);
-  // For `status`. Nothing: none of the copies of sent mail that have recently failed here is still held.
-  std::optional<std::string> WarningOfHeldCopies() const;
   // Returns outcomes for the released archive copies whose address is no longer an archive, since it may have a new
   // owner.
   std::vector<queue::RecipientOutcome> HoldCopiesOfFormerArchives(const queue::Claim& claim) const;
 
  private:
-  // Returns the claim's archive copies, each with whether its address is still an archive.
-  std::map<std::uint32_t, bool> FindArchiveCopies(const queue::Claim& claim) const;
-  // Returns whether the failure needs no bounce, because the mail stays with the account that has forwarded it.
-  async::Task<bool> KeepsForwarded(const queue::Claim* claim, queue::Decision* decision) const;
+  // Holds a copy that has failed for good, if its role asks for that. Returns whether it has.
+  bool HoldFailedCopy(mail::Role role, const queue::RecipientOutcome& outcome, queue::Decision* decision) const;
   // Settles what is told of one recipient, if anything, and notes it in the decision.
   std::optional<mail::DsnAction> Settle(const queue::Claim& claim, const queue::RecipientOutcome& outcome,
                                         queue::Decision* decision) const;
@@ -96,7 +88,6 @@ class Bounces {
   const base::Clock* clock_;
   NoticesOptions options_;
   std::string postmaster_key_;
-  queue::RecentlyHeld held_copies_;
 };
 
 }  // namespace deliver

@@ -52,7 +52,8 @@ class NoticesTest : public ::testing::Test {
                      NoticesOptions{.hostname = "mx.example.test",
                                     .postmaster = std::string(kPostmaster),
                                     .recipients_of = [this](const std::string& to) { return RecipientsOf(to); },
-                                    .archive_copies = [this](const mail::Envelope&) { return archive_copies_; }});
+                                    .is_still_archive = [this](const mail::Envelope&,
+                                                               const mail::Recipient&) { return is_archive_set_; }});
   }
   void Restart(bool crash) {
     mffs::SimImage image = node_->Shut(crash);
@@ -88,7 +89,7 @@ class NoticesTest : public ::testing::Test {
   base::SimClock clock_;
   queue::MailQueueOptions options_{.retry = {.jitter_percent = 0}};
   std::map<std::string, std::vector<std::string>> aliases_;
-  std::vector<std::uint32_t> archive_copies_;
+  bool is_archive_set_ = true;
   std::unique_ptr<queue::QueueRig> node_;
   std::optional<Bounces> notices_;
 };
@@ -295,13 +296,12 @@ TEST_F(NoticesTest, ACopyOfSentMailThatFailsIsHeldUntilItIsReleased) {
       const queue::QueueId id = Add(envelope);
       clock_.Advance(std::chrono::days(30));
       Record(Take(), {Delivered(0), failure});
-      ASSERT_EQ(queue().Status().recipients_held, 1u) << mark << ": " << failure.answer;
+      ASSERT_EQ(queue().Status().recipients_held, 1u) << mail::RulesOf(role).name << ": " << failure.answer;
       EXPECT_EQ(queue().Status().mails, 1u) << "no bounce";
-      EXPECT_THAT(notices_->WarningOfHeldCopies().value_or(""), HasSubstr(id.ToString()));
+      EXPECT_EQ(queue().CountHeld(queue::Hold::kFailedCopy), 1u);
       ASSERT_TRUE(Run(queue().Release(id)).has_value());
       Record(Take(), {Delivered(1)});
       EXPECT_EQ(queue().Status().mails, 0u);
-      EXPECT_EQ(notices_->WarningOfHeldCopies(), std::nullopt);
     }
   }
 }
@@ -311,8 +311,8 @@ class FailedArchiveCopy : public NoticesTest {
   queue::QueueId AddCopy(mail::Class cls) {
     mail::Envelope envelope = queue::EnvelopeTo({"vault@x.test"});
     envelope.recipients[0].notify = mail::kNotifyNever;
+    envelope.recipients[0].role = mail::Role::kArchive;
     envelope.cls = cls;
-    archive_copies_ = {0};
     return Add(envelope);
   }
   // Returns whether the copy is held again instead of going to its address.
@@ -333,11 +333,11 @@ TEST_F(FailedArchiveCopy, IsHeldUntilAnArchiveTakesIt) {
       const queue::QueueId id = AddCopy(cls);
       clock_.Advance(std::chrono::days(30));
       Record(Take(), {failure});
-      ASSERT_EQ(queue().Status().recipients_held, 1u) << failure.answer;
+      ASSERT_EQ(queue().CountHeld(queue::Hold::kFailedArchiveCopy), 1u) << failure.answer;
       EXPECT_EQ(queue().Status().mails, 1u) << "no bounce";
-      archive_copies_.clear();
+      is_archive_set_ = false;
       ASSERT_TRUE(IsRefused(Release(id)));
-      archive_copies_ = {0};
+      is_archive_set_ = true;
       const queue::Claim claim = Release(id);
       ASSERT_FALSE(IsRefused(claim));
       Record(claim, {Delivered(0)});
@@ -349,15 +349,15 @@ TEST_F(FailedArchiveCopy, IsHeldUntilAnArchiveTakesIt) {
 TEST_F(FailedArchiveCopy, StaysOneWhenItsArchiveIsUnsetBetweenTwoAttempts) {
   const queue::QueueId id = AddCopy(mail::Class::kNormal);
   Record(Take(), {Later(0)});
-  archive_copies_.clear();
+  is_archive_set_ = false;
   clock_.Advance(hours(1));
   const queue::Claim retry = Take();
   ASSERT_FALSE(IsRefused(retry)) << "the backlog of an archive still goes there";
   Record(retry, {Rejected(0)});
   ASSERT_EQ(queue().Status().recipients_held, 1u);
-  archive_copies_ = {0};
+  is_archive_set_ = true;
   Record(Release(id), {Later(0)});
-  archive_copies_.clear();
+  is_archive_set_ = false;
   clock_.Advance(hours(1));
   EXPECT_TRUE(IsRefused(Take()));
 }

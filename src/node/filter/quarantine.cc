@@ -52,8 +52,7 @@ Quarantine::Quarantine(World world, const NodeConfig& config)
       replay_(world.executor, {.queue = world.queue,
                                .judge = world.judge,
                                .account_of = world.account_of,
-                               .all_queues = world.mailboxes->queues(),
-                               .archive_copies = world.archive_copies}) {}
+                               .all_queues = world.mailboxes->queues()}) {}
 
 async::Task<base::Result<>> Quarantine::Load() {
   base::Result<> loaded = co_await key_.Load();

@@ -32,7 +32,6 @@ class Quarantine {
     filter::Judge* judge = nullptr;
     std::function<std::string(const std::string& recipient)> account_of;  // As in deliver::QueuedJudging.
     deliver::held::OwnerOf owner_of;
-    std::function<std::vector<std::uint32_t>(const mail::Envelope&)> archive_copies;
     // As in Releases::World.
     std::function<async::Task<void>(queue::QueueId, std::string account)> before_release{};
     std::function<std::vector<replog::PartitionId>()> node_queues{};               // As in Digests::World.

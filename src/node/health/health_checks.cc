@@ -18,6 +18,8 @@
 #include "node/backup/status_commands.h"
 #include "node/clock_watch.h"
 #include "node/filter/decoder_settings.h"
+#include "node/health/archive_check.h"
+#include "node/health/hold_watch.h"
 #include "node/node_parts.h"
 #include "node/outgoing/next_hop_status.h"
 #include "node/storage/retention.h"
@@ -36,8 +38,8 @@ constexpr std::uint64_t kLargeQuarantineRecipients = 1000;
 // Expiry waits for a digest, and for a day after it.
 constexpr std::chrono::days kQuarantineExpiryGrace{7};
 
-async::Task<std::vector<admin::StatusWarning>> CheckSite(const ArchiveWatch* archives, migration::Migrator* migrator) {
-  std::vector<admin::StatusWarning> warnings = co_await archives->FindUnusable();
+async::Task<std::vector<admin::StatusWarning>> CheckSite(const accounts::Site* site, migration::Migrator* migrator) {
+  std::vector<admin::StatusWarning> warnings = co_await FindUnusableArchives(site);
   if (std::string stuck = co_await migrator->FindStuck(); !stuck.empty()) {
     warnings.push_back({.key = "migration", .text = std::move(stuck), .is_critical = true});
   }
@@ -80,14 +82,14 @@ std::vector<admin::StatusWarning> WarningsOfChunks(const replog::ChunkStatus& ch
 
 }  // namespace
 
-HealthChecks::HealthChecks(Node::Parts* parts)
-    : parts_(parts), archives_(parts->accounts->site(), &parts->metrics), stranded_(parts->accounts->site()) {
+HealthChecks::HealthChecks(Node::Parts* parts) : parts_(parts), stranded_(parts->accounts->site()) {
   parts->metrics.AddCallback("posthorn_deferring_for_space",
                              "1 while this node defers mail because its volume, or those of its replicas, lack space.",
                              [this] { return WhyMailIsDeferredForSpace() ? 1.0 : 0.0; });
   parts->metrics.AddCallback("posthorn_quarantine_growing",
                              "1 while the quarantine is large and its mail does not expire.",
                              [this] { return WhyQuarantineGrows() ? 1.0 : 0.0; });
+  AddHoldMetrics(&parts->metrics, [parts](queue::Hold hold) { return parts->queue->CountHeld(hold); });
 }
 
 std::vector<admin::StatusWarning> HealthChecks::OfNode() const {
@@ -111,7 +113,7 @@ std::vector<admin::StatusWarning> HealthChecks::OfNode() const {
         {.key = "index", .text = "mailboxes cannot be served: " + failure->message(), .is_critical = true});
   }
   std::ranges::move(WarningsOfChunks(parts_->log->chunks().Status()), std::back_inserter(warnings));
-  std::ranges::move(archives_.Failures(*parts_->queue), std::back_inserter(warnings));
+  std::ranges::move(WarningsOfHolds(*parts_->queue), std::back_inserter(warnings));
   std::ranges::move(NextHopWarnings(*parts_), std::back_inserter(warnings));
   if (parts_->volume->Scrub().lost_records > 0) {
     warnings.push_back({.key = "scrub",
@@ -126,10 +128,6 @@ std::vector<admin::StatusWarning> HealthChecks::OfNode() const {
   if (auto jump = parts_->clock_watch->Warning()) warnings.push_back({.key = "clock", .text = *std::move(jump)});
   if (auto why = WhyQuarantineGrows()) warnings.push_back({.key = "filter.held_days", .text = *std::move(why)});
   if (auto posts = parts_->waiting_posts->Warning()) warnings.push_back({.key = "list", .text = *std::move(posts)});
-  if (auto held = parts_->script_delivery->WarningOfHeldMail())
-    warnings.push_back({.key = "sieve", .text = *std::move(held)});
-  if (auto held = parts_->notices->WarningOfHeldCopies())
-    warnings.push_back({.key = "sent_copy", .text = *std::move(held)});
   if (parts_->decoders != nullptr && parts_->config.filter_enabled) {
     for (std::string& text : parts_->decoders->Warnings(DecoderSettingsOf(parts_->config))) {
       warnings.push_back({.key = "filter", .text = std::move(text)});
@@ -139,7 +137,8 @@ std::vector<admin::StatusWarning> HealthChecks::OfNode() const {
 }
 
 async::Task<std::vector<admin::StatusWarning>> HealthChecks::OfSite() const {
-  auto found = co_await async::WithDeadline(CheckSite(&archives_, parts_->accounts->migrator()), kSiteCheckWaitMax);
+  auto found = co_await async::WithDeadline(CheckSite(parts_->accounts->site(), parts_->accounts->migrator()),
+                                            kSiteCheckWaitMax);
   // It goes on at the next call.
   if (found)
     base::Ignore(co_await async::WithDeadline(stranded_.Update(parts_->account_forwarding.get()), kStrandedWaitMax));
@@ -172,15 +171,16 @@ std::optional<std::string> HealthChecks::WhyMailIsDeferredForSpace() const {
 
 // Judged by the queue's state and not by samples of its size, which a restart would forget.
 std::optional<std::string> HealthChecks::WhyQuarantineGrows() const {
-  const std::uint64_t held = parts_->queue->Status().recipients_held;
+  const std::uint64_t held = parts_->queue->CountHeld(queue::Hold::kFilter);
   if (held < kLargeQuarantineRecipients) return std::nullopt;
   const std::chrono::days keep(parts_->config.filter_held_days);
   const bool expires = keep.count() > 0;
-  if (expires && parts_->queue->OldestAge(queue::RecipientState::kHeld) <= keep + kQuarantineExpiryGrace)
+  const std::optional<queue::QueuedMail> oldest = parts_->queue->OldestHeld(queue::Hold::kFilter);
+  if (expires && oldest && parts_->world.clock->WallNow() - oldest->queued_at <= keep + kQuarantineExpiryGrace)
     return std::nullopt;
   return fmt::format(
-      "the quarantine keeps growing: mail is held for {} recipients, and {} review it with `posthorn queue list`", held,
-      expires ? "some of it does not expire;" : "none of it expires; set filter.held_days, or");
+      "the quarantine keeps growing: mail is held for {} recipients, and {} review it with `posthorn queue list --hold quarantine`",
+      held, expires ? "some of it does not expire;" : "none of it expires; set filter.held_days, or");
 }
 
 }  // namespace node

@@ -8,7 +8,6 @@
 
 #include "admin/accounts/forward_search.h"
 #include "admin/commands/status_command.h"
-#include "node/health/archive_watch.h"
 #include "node/node.h"
 
 namespace node {
@@ -18,9 +17,7 @@ class HealthChecks {
  public:
   explicit HealthChecks(Node::Parts* parts);
 
-  ArchiveWatch* archives() { return &archives_; }
-
-  // What this node knows of itself, from memory.
+  // What this node knows of itself and of the queues that it has, from memory.
   std::vector<admin::StatusWarning> OfNode() const;
   // What any node can find out. It gives up on what takes more than a second.
   async::Task<std::vector<admin::StatusWarning>> OfSite() const;
@@ -32,7 +29,6 @@ class HealthChecks {
   std::optional<std::string> WhyQuarantineGrows() const;
 
   Node::Parts* parts_;
-  ArchiveWatch archives_;
   mutable admin::StrandedMail stranded_;  // Remembers how far its search has come.
 };
 

@@ -30,7 +30,12 @@ deliver::NoticeMetrics AddNoticeMetrics(base::MetricsRegistry* registry) {
     return &registry->AddCounter("posthorn_notices", "Recipients reported to senders in bounces and other DSNs.",
                                  fmt::format("action=\"{}\"", action));
   };
-  return {.failed = count("failed"), .delayed = count("delayed"), .delivered = count("delivered")};
+  return {.failed = count("failed"),
+          .delayed = count("delayed"),
+          .delivered = count("delivered"),
+          .failed_archive_copies =
+              &registry->AddCounter("posthorn_archive_dropped_copies",
+                                    "Archive copies whose delivery failed permanently. They are held in the queue.")};
 }
 
 deliver::CalloutMetrics AddCalloutMetrics(base::MetricsRegistry* registry) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "accounts/aliases.h"
+#include "accounts/archive/domain_archives.h"
 #include "accounts/legal_hold.h"
 #include "accounts/tenure.h"
 #include "admin/lists/unsubscribe_page.h"
@@ -150,6 +151,14 @@ smtp::EnvelopeRecords RecordQueuedEnvelope(Node::Parts* parts, const mail::Envel
                                deliver::EnvelopeToRecord(envelope, std::move(copies), is_ours));
 }
 
+bool IsStillArchive(const Node::Parts* parts, const mail::Envelope& envelope, const mail::Recipient& copy) {
+  const accounts::Site& site = *parts->accounts->site();
+  // An archive that is an alias has passed the copy on in a mail of its own, which names no other recipient.
+  const bool is_passed_on = std::ranges::count(envelope.aliases, copy.sent_to) > 0;
+  return accounts::IsArchiveOf(site, envelope, copy.address) ||
+         (is_passed_on && !accounts::FindArchive(site, copy.sent_to).empty());
+}
+
 std::string UnsubscribeUrlOf(const NodeConfig& config) {
   return ServesSite(config) && config.api_enabled ? SiteOf(config).HttpsUrl(admin::kUnsubscribePath) : "";
 }
@@ -185,8 +194,7 @@ base::Result<> MakeOutgoing(Node::Parts* parts) {
                               .delay_notice_after = config.delay_notice_after,
                               .recipients_of = NoticeRecipientsOf(parts),
                               .on_unknown_recipient = std::bind_front(SeeUnknownRecipientOf, parts),
-                              .archive_copies = std::bind_front(&ArchiveWatch::FindCopies, parts->health->archives()),
-                              .on_unreported = std::bind_front(&ArchiveWatch::Observe, parts->health->archives()),
+                              .is_still_archive = std::bind_front(IsStillArchive, parts),
                               .metrics = AddNoticeMetrics(&parts->metrics),
                               .follow_sender = std::bind_front(FollowSender, parts),
                               .owner_of = std::bind_front(FindOwnerOfList, parts),
@@ -248,7 +256,6 @@ void MakeHeldMail(Node::Parts* parts) {
                         .judge = parts->judge,
                         .account_of = account_of,
                         .owner_of = std::bind_front(FindOwnerOfQueued, parts),
-                        .archive_copies = std::bind_front(&ArchiveWatch::FindCopies, parts->health->archives()),
                         .before_release = std::move(before_release),
                         .node_queues = std::bind_front(RunningNodeQueues, parts),
                         .check_expiry = std::bind_front(accounts::CheckRecipientsNotHeld, parts->accounts->site())},
