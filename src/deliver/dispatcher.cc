@@ -205,7 +205,11 @@ std::vector<queue::RecipientOutcome> Dispatcher::HoldWithdrawn(const queue::Clai
   if (!withdrawn_) return outcomes;
   for (const std::uint32_t recipient : withdrawn_(claim.envelope)) {
     if (std::ranges::count(claim.recipients, recipient) == 0) continue;
-    outcomes.push_back({recipient, queue::Outcome::kQuarantined, std::string(held::kWithdrawnAnswer)});
+    if (!mail::RulesOf(claim.envelope.recipients[recipient].role).is_withdrawable) continue;
+    outcomes.push_back({.recipient = recipient,
+                        .outcome = queue::Outcome::kQuarantined,
+                        .answer = "withdrawn by an administrator",
+                        .hold = queue::Hold::kWithdrawn});
   }
   return outcomes;
 }

@@ -110,6 +110,12 @@ class OnlyCopy {
   replog::PartitionId partition_;
 };
 
+// A released copy is for today's archive at its address, whoever had that before (Bounces::HoldCopiesOfFormerArchives).
+bool MayHaveNewOwner(const store::SiteTable& table, const queue::Claim& claim, std::uint32_t recipient) {
+  if (claim.was_released && claim.envelope.recipients[recipient].role == mail::Role::kArchive) return false;
+  return table.MayHave(accounts::Tenures::kName);
+}
+
 // The new address of `account` if that has been renamed, and otherwise `account` itself.
 async::Task<base::Result<std::string>> FollowRename(std::shared_ptr<const routing::AddressBook> book,
                                                     gateway::Client* mailboxes, std::string account) {
@@ -201,7 +207,7 @@ async::Task<void> LocalCourier::DeliverAlike(LocalClaim claim, std::vector<queue
     Stop stop = is_sent_copy ? Stop{recipient, address, {}}
                              : Stop{recipient, AccountOf(address), PrefixFor(claim, recipient, address)};
     if (const auto record = claim.records.find(recipient); record != claim.records.end()) stop.prefix += record->second;
-    if (mailboxes_->site_table().MayHave(accounts::Tenures::kName) && !co_await FollowOwner(&claim, &stop, outcomes))
+    if (MayHaveNewOwner(mailboxes_->site_table(), claim, recipient) && !co_await FollowOwner(&claim, &stop, outcomes))
       continue;
     if (is_sent_copy) {
       copies.push_back(FileSentCopy(&claim, std::move(stop), outcomes));
@@ -455,7 +461,8 @@ async::Task<queue::RecipientOutcome> LocalCourier::DeliverByTables(const LocalCl
     if (!tables_()->OtherAddressOf(copy.address)) co_return OutcomeOfNobody(*claim, recipient);
     co_return OutcomeOfFailure(recipient, {base::Errc::kBusy, "the account is being renamed"});
   }
-  auto found = co_await LookUpAgain(tables_(), mailboxes_, claim->envelope.recipients[recipient].address);
+  const auto look_up = claim->envelope.recipients[recipient].role == mail::Role::kArchive ? LookUpArchive : LookUpAgain;
+  auto found = co_await look_up(tables_(), mailboxes_, claim->envelope.recipients[recipient].address);
   if (!found) co_return OutcomeOfFailure(recipient, found.error());
   if (found->empty()) co_return OutcomeOfNobody(*claim, recipient);
   std::set<std::string> named{claim->envelope.recipients[recipient].address};

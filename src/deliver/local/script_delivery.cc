@@ -395,15 +395,6 @@ bool ScriptDelivery::SiteAppliesTo(const queue::Claim& claim, const std::string&
          MayBeMarked(world_, claim.envelope, account);
 }
 
-std::optional<std::string> ScriptDelivery::WarningOfHeldMail() const {
-  const std::optional<queue::QueueId> id = held_.FindStillHeld(*world_.queue);
-  if (!id) return std::nullopt;
-  return fmt::format(
-      "mail that a site script discards is held and does not expire, such as {}; release or remove it with `posthorn "
-      "queue`, and let the script file what nobody needs, such as duplicates, into Trash",
-      id->ToString());
-}
-
 Task<Result<MaybeOutcome>> ScriptDelivery::Deliver(ScriptedMail mail) {
   // A site script must not move or answer what a trap has caught, nor act under the reserved address of a shard.
   if (mail.account == mail::kSpamTrapAccount || mail::IsShardAddress(mail.account)) co_return std::nullopt;
@@ -420,8 +411,6 @@ Task<Result<MaybeOutcome>> ScriptDelivery::Deliver(ScriptedMail mail) {
     if (account->script_revision == 0 && !site_applies) co_return std::nullopt;
     Attempt attempt(&world_, &mail, *account);
     Result<MaybeOutcome> outcome = co_await attempt.Run();
-    if (outcome && *outcome && (*outcome)->outcome == queue::Outcome::kQuarantined)
-      held_.Add(mail.claim->id, mail.recipient);
     const bool is_stale =
         !outcome && (outcome.error().code() == Errc::kExists || outcome.error().code() == Errc::kNotFound);
     if (!is_stale || attempts == kAttemptsWithChangedScriptMax) co_return outcome;

@@ -16,7 +16,6 @@
 #include "deliver/local/claimed_bytes.h"
 #include "deliver/reports/bounce_recipients.h"
 #include "queue/mail_queue.h"
-#include "queue/recently_held.h"
 #include "routing/address_book.h"
 #include "smtp/submission/submission_context.h"
 #include "store/mail_store.h"
@@ -89,14 +88,11 @@ class ScriptDelivery {
   // Nothing: no script changes where the mail goes, or there is no such account, and the courier does as usual.
   // Errors: kOverQuota, and those that pass.
   async::Task<base::Result<std::optional<queue::RecipientOutcome>>> Deliver(ScriptedMail mail);
-  // For `posthorn status`, while mail is held that a site script has discarded since this node started.
-  std::optional<std::string> WarningOfHeldMail() const;
 
  private:
   class Attempt;
 
   World world_;
-  queue::RecentlyHeld held_;  // A site script has discarded their mail.
 };
 
 }  // namespace deliver

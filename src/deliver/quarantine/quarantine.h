@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <functional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "async/asio.h"
@@ -13,9 +12,6 @@
 #include "store/mail_store.h"
 
 namespace deliver::held {
-
-// The last answer of a post that waits at a list. It begins with these words, which are on disk.
-inline constexpr std::string_view kWaitingAnswer = "waits for a moderator: ";
 
 inline bool IsInQuarantine(const queue::RecipientStatus& recipient) {
   return recipient.last.hold == queue::Hold::kFilter;
@@ -30,11 +26,6 @@ using OwnerOf = std::function<async::Task<base::Result<std::string>>(std::string
 
 // The positions of the recipients from whom an administrator has withdrawn the mail, ascending. Null: none.
 using WithdrawnRecipients = std::function<std::vector<std::uint32_t>(const mail::Envelope&)>;
-// The last answer of a recipient who is held for that reason.
-inline constexpr std::string_view kWithdrawnAnswer = "withdrawn by an administrator";
-
-// The last answer of a recipient for whom a site's Sieve script holds the mail begins with these words.
-inline constexpr std::string_view kQuarantinedByScript = "5.7.1 quarantined by a site script";
 
 // Returns the positions of the recipients in quarantine who may decide about the mail. An archive may not, and neither
 // may those from whom it is withdrawn.
