@@ -15,13 +15,13 @@ from fixtures.run_tests import run_tests
 VISIBLE = NAMES | {"address": ANN, "user": ART, "group": "nest@a.test", "domain": "a.test"}
 ID_ARGUMENTS = ("id", "mail_id", "account")
 ACCOUNT_ARGUMENTS = ("address", "user", "group")
-# These arguments hold a scope, and get one that the caller lacks instead of a marker.
+# An argument that holds a scope gets one that the caller lacks instead of a marker.
 WIDER_SCOPES = {"domains": ["b.test"], "domain": "b.test", "viewer": ["admin"]}
 # Users may share with any account of the site, so these routes tell them whether one exists, as RCPT TO does.
 TELLS_ACCOUNTS = ("/acl/{user}", "/send-as/{user}", "/grants/{user}")
-# These changes end Ann's token or her account, so they come last, in this order.
+# Changes that end Ann's token or her account come last, in this order.
 FINAL = ("/password", "/lock", "/handover", "/rename", "/accounts/{address}", "/erase")
-# These members change by themselves.
+# The names of members that change by themselves.
 CLOCKS = re.compile(r"time|last_|age|since|until|start|now|hour", re.IGNORECASE)
 
 
@@ -157,6 +157,17 @@ class HiddenDataTest(MarkedSite):
         for changed in route.variants() if route.changes_nothing else [{}]:
             self.ask(role, route, changed)
 
+    def try_scim(self):
+        """SCIM is not in the OpenAPI document. Its lists have all that it shows."""
+        scim = ApiClient(self, self.clients[DOMAIN_ADMIN].token, "/scim/v2")
+        shown = json.dumps([scim.call("GET", path) for path in ("/Users", "/Groups")])
+        for marker in (marker for marker in self.markers if DOMAIN_ADMIN in marker.hidden_from and not marker.is_id):
+            if marker.text.partition("@")[0] in shown:
+                self.leak(DOMAIN_ADMIN, "SCIM", f"shows {marker.kind}", "")
+            for name in ("userName", "externalId", "displayName", "emails.value"):
+                if scim.call("GET", "/Users", {"filter": f'{name} eq "{marker.text}"'})["totalResults"]:
+                    self.leak(DOMAIN_ADMIN, "SCIM", f"`{name}` tells {marker.kind}", "")
+
     def test_no_marker_appears_or_changes_an_answer(self):
         self.assert_unnoticed(LIMITED, "another domain", self.plant_other_domain)
         self.assert_unnoticed(LIMITED, "another domain's account", lambda: self.plant_account("abroad", FOREIGNER, LIMITED))
@@ -164,6 +175,7 @@ class HiddenDataTest(MarkedSite):
         self.assert_unnoticed([USER], "a higher role", lambda: self.plant_account("boss", BOSS, LIMITED))
         self.assert_unnoticed([USER], "an archive", lambda: self.plant_account("vault", ARCHIVE, LIMITED))
         self.plant_links()
+        self.try_scim()
         for route in sorted(self.routes, key=Route.rank):
             for role in (USER, HELPDESK, DOMAIN_ADMIN):
                 self.try_route(role, route)

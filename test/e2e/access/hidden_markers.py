@@ -85,6 +85,7 @@ class MarkedSite(ApiCase, DavCase):
             client.create(deleted := mark("deleted-folder"))
             client.append(deleted, None, None, f"Subject: {mark('deleted-mail')}\r\n\r\n".encode())
             client.delete(deleted)
+        call("PATCH", "", **{name: mark(name) for name in ("user_name", "external_id", "title", "mobile")})
         call("POST", "/app-passwords", name=mark("app-password"))
         self.admin.call("POST", "/tokens", {"name": mark("token"), "role": USER, "address": address})
         call("PUT", "/recovery", recovery_address=mark("recovery", "far.test"))
@@ -155,6 +156,9 @@ class MarkedSite(ApiCase, DavCase):
         self.add(forwarder := self.mark("forwarder", STAFF, "b.test"))
         self.admin.call("PATCH", f"/accounts/{forwarder}/rules", {"forward": {"to": [ANN], "keep": True}})
         self.send_traced("forwarded", [forwarder])
+
+        self.add(heir := self.mark("heir-of-art", LIMITED, "b.test"))
+        self.admin.call("POST", f"/accounts/{ART}/handover", {"to": heir})
 
         self.posthorn("hold", "add", ANN, "--reason", self.mark("hold-reason", LIMITED))
         self.add(vault := self.mark("archive-of-ann", LIMITED, "b.test"))

@@ -101,7 +101,7 @@ class LeaverTest(LeaverCase):
         self.assertEqual(self.leavers(), [ALICE, BOB, CAROL])
         self.assertIn("changed: 1, skipped: 3", self.posthorn("user", "change-many", "--locked", "--unlock", "--yes"))
 
-    def test_a_domain_administrator_changes_and_learns_nothing_of_another_domain(self):
+    def test_a_leaver_loses_the_rights_in_another_domain_of_which_the_caller_learns_nothing(self):
         for address in (BOARD, OTHER_LIST):
             self.posthorn("list", "add", address, BOB, CAROL, "--run-by", BOB)
         self.posthorn("alias", "add", OTHER_ALIAS, BOB, OTTO)
@@ -117,12 +117,10 @@ class LeaverTest(LeaverCase):
                     self.posthorn("calendar", "list", OTTO, "--json")]
         before = others()
         report = self.with_role("domain-admin").call("POST", f"/accounts/{BOB}/offboard", {})
-        self.assertEqual(others(), before)
-        self.assertNotIn("other.test", str(report))
-        self.assertIn("ask an administrator", str(report["warnings"]))
-        self.assertEqual([self.list_of(BOARD)[key] for key in ("members", "owners")], [[CAROL], []])
-
-        self.posthorn("user", "offboard", BOB, "--yes")
+        self.assertNotRegex(str(report), "other.test|other domain")
+        self.assertEqual([row["action"] for row in report["actions"]], ["lock", "lists"])
+        for address in (BOARD, OTHER_LIST):
+            self.assertEqual([self.list_of(address)[key] for key in ("members", "owners")], [[CAROL], []])
         for now, then in zip(others(), before):
             self.assertNotEqual(now, then)
 
@@ -154,8 +152,6 @@ class SharedChangesTest(LeaverCase):
         report = self.with_role("helpdesk").call("POST", f"/accounts/{EVE}/secure", {})
         self.assertNotIn("other.test", str(report))
         self.assertEqual(self.list_of(BOARD)["members"], ["partner@far.test", DAVE])
-        self.assertIn(THIEF, self.list_of(OTHER_LIST)["members"])
-        self.posthorn("user", "secure", EVE, "--yes")
         self.assertEqual(self.list_of(OTHER_LIST)["members"], [OTTO])
 
     def test_securing_names_all_outside_members_after_a_change_that_is_too_long_for_the_audit_log(self):

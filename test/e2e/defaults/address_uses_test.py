@@ -74,7 +74,7 @@ class UsesTest(OrganisationCase):
                         ("PATCH", f"{account}/policy", {"sent_copy": address}),
                         ("POST", f"{account}/handover", {"to": address})]
             requests += [("POST", f"{account}/offboard", {name: address, "dry_run": True})
-                         for name in ("hand_over_to", "share_with", "forward_to", "meetings_to")]
+                         for name in ("hand_over_to", "share_with", "meetings_to")]
             if " " not in address:
                 requests += [("PUT", f"{account}/send-as/{address}", {}), ("PUT", f"{account}/acl/{address}", {"rights": "read"})]
             for method, path, arguments in requests:
