@@ -22,7 +22,7 @@ struct Migration {
   Task<Result<>> (*of_site)(const accounts::Site* site) = nullptr;
   Task<Result<>> (*of_account)(const accounts::Site* site, store::AccountId account) = nullptr;
   std::uint32_t cluster_version = 0;  // The migration waits for it, because older nodes still write such records.
-  bool is_after_restores = true;      // It also runs after the restore of one account.
+  bool is_after_restores = true;      // Whether the restore of one account runs the migration again.
 };
 
 constexpr std::string_view kPolicyMigration = "built-in-policy";
