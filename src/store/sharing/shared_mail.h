@@ -84,7 +84,7 @@ class SharedMail {
   Answer<SharedMailboxes> List(AccountId account, std::string user);
   Answer<SharedMailbox> Find(AccountId account, std::string user, std::string name, MailboxDetail detail);
   Answer<> Rename(AccountId account, std::string user, std::string from, std::string to);
-  // These four also serve the owner.
+  // The next four calls also serve the owner.
   Answer<> Create(AccountId account, std::string user, std::string name);
   Answer<> Delete(AccountId account, std::string user, std::string name);
   Answer<std::vector<Grant>> ListGrants(AccountId account, std::string user, std::string name);
