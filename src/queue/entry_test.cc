@@ -282,7 +282,7 @@ TEST(QueueSnapshot, APieceOfTheFirstVersionIsRead) {
   ASSERT_TRUE(read.has_value()) << read.error().message();
   EXPECT_EQ(read->front().recipients[1].state, RecipientState::kHeld);
   EXPECT_FALSE(read->front().recipients[0].told_of_delay);
-  piece[0] = 6;
+  piece[0] = 7;
   EXPECT_EQ(DecodePiece(piece).error().code(), base::Errc::kUnsupported);
 }
 

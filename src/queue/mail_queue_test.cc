@@ -536,9 +536,16 @@ TEST_F(MailQueueTest, AThousandRecipientsWithLongAnswersAreRecorded) {
   const Claim claim = Take();
   const auto recorded = Run(queue().Record(claim, RejectAtLength(claim)));
   ASSERT_TRUE(recorded.has_value()) << recorded.error().message();
-  const RecipientStatus last = queue().Show(id)->recipients.back();
-  EXPECT_EQ(last.state, RecipientState::kHeld);
-  EXPECT_TRUE(last.last.answer.starts_with("550 5.1.1 aaaa"));
+  Restart();
+  const QueuedMail mail = queue().Show(id).value_or(QueuedMail());
+  ASSERT_EQ(mail.recipients.size(), 1000u);
+  for (const RecipientStatus& recipient : mail.recipients) {
+    ASSERT_EQ(recipient.last, (Attempt{.hold = Hold::kUnbounceable, .answer = "550 5.1.1 " + std::string(500, 'a')}));
+  }
+  // A snapshot has no room for all of it, and says so.
+  ASSERT_TRUE(Run(node_->log->SnapshotNow(id.partition)).has_value());
+  Restart();
+  EXPECT_TRUE(queue().Show(id).value_or(QueuedMail()).recipients.at(0).last.answer.ends_with(" bytes are left out)"));
 }
 
 TEST_F(MailQueueTest, AThousandLongAnswersAreRecordedBesideANoticeToAHundredLongAddresses) {

@@ -250,7 +250,7 @@ std::string WriteOldAnswer(const Attempt& attempt, RecipientState state) {
   if (attempt.hold == Hold::kFailedCopy) old.failed_copy = FailedCopy::kSentMail;
   if (attempt.cause == Cause::kScriptLimit) old.answer = kOverScriptLimit;
   // An older node knows of a release only by the words of the last answer.
-  const bool waits = state == RecipientState::kWaiting || state == RecipientState::kClaimed;
+  const bool waits = !IsOver(state) && attempt.hold.value_or(Hold::kAdministrator) == Hold::kAdministrator;
   if (waits && attempt.WasReleasedFrom(Hold::kModerator) && !old.answer.starts_with(kApprovedPost))
     old.answer.insert(0, kApprovedPost);
   std::string text = Render(old, Reader::kAdministrator);

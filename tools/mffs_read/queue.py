@@ -7,11 +7,12 @@ from mffs_read.wire import Cursor, Damaged
 
 ENQUEUE, OUTCOME, CONTROL, OUTCOME_WITH_NOTICE, CLOSE_ANSWERS, DIGEST, FOLLOW_UP = range(1, 8)
 NEWEST_TYPE = FOLLOW_UP
-NEWEST_VERSIONS = {ENQUEUE: 3, OUTCOME: 3, CONTROL: 3}
+NEWEST_VERSIONS = {ENQUEUE: 3, OUTCOME: 4, OUTCOME_WITH_NOTICE: 2, CONTROL: 3}
 OPEN_ANSWERS = 4        # The version of a snapshot's pieces that have no mails.
 WITH_TICKET = 3         # The version of enqueue entries whose mark names a ticket.
 OPEN_TICKET = b"\x01"
 WITH_FOLLOW_UPS = 5     # The version of those whose recipients may have follow-ups.
+WITH_TYPED_ATTEMPTS = 6
 WAITING, DELIVERED, HELD, BOUNCED = 0, 2, 3, 4
 STATES = {WAITING: "waiting", DELIVERED: "delivered", HELD: "held", BOUNCED: "bounced"}
 TOLD = 0x80
@@ -86,6 +87,18 @@ def read_aliases(cursor):
     return [cursor.string() for _ in range(cursor.count(ALIASES_MAX))]
 
 
+def read_answer(cursor: Cursor) -> str:
+    """The answer of an attempt. That of a typed one is without its actions."""
+    data = cursor.text()
+    if not data.startswith(b"\0"):
+        return data.decode("utf-8", "surrogateescape")
+    attempt = Cursor(data[1:], f"an attempt in {cursor.what}")
+    if attempt.u8():
+        attempt.varint()        # The hold.
+    _, _, answer = attempt.varint(), attempt.text(), attempt.string()
+    return answer
+
+
 def read_state(cursor, version, byte):
     """(state, whether the sender was told)"""
     state, told = (byte & ~TOLD, bool(byte & TOLD)) if version >= 2 else (byte, False)
@@ -104,7 +117,7 @@ class QueueState:
 
     def load(self, piece):
         cursor = Cursor(piece, "a piece of the queue's snapshot")
-        version = cursor.version(1, WITH_FOLLOW_UPS)
+        version = cursor.version(1, WITH_TYPED_ATTEMPTS)
         if version == OPEN_ANSWERS:
             while cursor.left():
                 self._read_answer(cursor)
@@ -119,7 +132,7 @@ class QueueState:
                 has_follow_ups = byte & HAS_FOLLOW_UPS if version >= WITH_FOLLOW_UPS else 0
                 follow_ups = cursor.u8() if has_follow_ups else 0
                 state, told = read_state(cursor, version, byte & ~has_follow_ups & ~(RELEASED if version >= 3 else 0))
-                attempts, next_attempt, answer = cursor.varint(), cursor.i64(), cursor.string()
+                attempts, next_attempt, answer = cursor.varint(), cursor.i64(), read_answer(cursor)
                 if number >= len(envelope["recipients"]):
                     raise Damaged("a queued mail has more states than recipients")
                 address = envelope["recipients"][number]["address"]
@@ -181,7 +194,7 @@ class QueueState:
 
     def _outcome_with_notice(self, entry, cursor):
         outcome = Cursor(cursor.text(), cursor.what)
-        takes_notice = self._outcome(outcome, outcome.version(1, 3))
+        takes_notice = self._outcome(outcome, outcome.version(1, NEWEST_VERSIONS[OUTCOME]))
         version = cursor.version(1, 2)
         if takes_notice:
             self._enqueue(entry, cursor, version)
@@ -209,7 +222,7 @@ class QueueState:
             cursor.i64()
         changes = []
         for _ in range(cursor.count(RECIPIENTS_MAX, 11)):
-            changes.append((cursor.varint(), *read_state(cursor, version, cursor.u8()), cursor.i64(), cursor.string()))
+            changes.append((cursor.varint(), *read_state(cursor, version, cursor.u8()), cursor.i64(), read_answer(cursor)))
             if version >= 3:
                 cursor.text(), cursor.text()
         cursor.end()
