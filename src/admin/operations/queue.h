@@ -207,6 +207,7 @@ inline constexpr Shape kTracedRecipient{"TracedRecipient", {{kText, {"address"}}
     {Optional(kFate), {"now"}}, {Optional(kText), {"original", "answer", "ended", "destination", "next_attempt"}},
     {Optional(kHeldFor), {"hold"}}, {Optional(kOutcome), {"outcome"}, "The answer as values"},
     {Optional(kBool), {"rejected"}, "A moderator has removed it"},
+    {Optional(kText), {"replaced_by"}, "The archive that gets this copy instead"},
     {Optional(OneOf("addressee|list_post|list_rest|list_member|archive|addressed_archive|policy_copy|"
      "team_sent_copy|forwarded|returned")), {"role"}},
     {Optional(kInteger), {"next_in_seconds"}}}, &kPause};

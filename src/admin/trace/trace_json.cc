@@ -38,6 +38,7 @@ struct RecipientFate {
   std::uint32_t attempts = 0;
   queue::Attempt last;
   std::optional<base::WallTime> ended_at;  // Unless it goes on.
+  std::string replaced_by;                 // The archive that gets this one's copy.
 };
 
 // Only what is done for single recipients is of class held: a user's own release or deletion, and the end of what
@@ -50,6 +51,7 @@ std::string_view EventNameOf(const Control& control) {
     case Operation::kRelease:
       return is_for_some ? "release_by_user" : "release";
     case Operation::kRequeue:
+    case Operation::kReplaceArchive:  // All who see the mail see its events, so only the copy's row tells of it.
       return "requeue";
     case Operation::kReclass:
       return "reclass";
@@ -68,6 +70,9 @@ bool GivesClass(const Control& control) {
 void Follow(const Control& control, base::WallTime at, std::vector<RecipientFate>* fates) {
   const bool holds =
       control.operation == Operation::kHold || (GivesClass(control) && control.cls == mail::Class::kHeld);
+  for (const std::uint32_t copy : control.copies) {
+    if (copy < fates->size() && !queue::IsOver((*fates)[copy].state)) (*fates)[copy].replaced_by = control.archive;
+  }
   for (RecipientFate& fate : *fates) {
     if (queue::IsOver(fate.state)) continue;
     if (control.operation == Operation::kRemove) {
@@ -203,6 +208,7 @@ json::object ToJson(const Arrival& arrival, std::size_t index, const RecipientFa
     // An older node may have asked, and hides a copy of sent mail only by its mark.
     AddText("original", mail::MarkedOriginal(recipient.role, recipient.original), &out);
   }
+  AddText("replaced_by", fate.replaced_by, &out);
   out["attempts"] = fate.attempts;
   SetAttempt(fate.last, form, &out);
   if (fate.removed) {

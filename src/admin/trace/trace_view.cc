@@ -88,6 +88,7 @@ bool CutMailDown(json::object* mail, const std::set<std::string>& seen, const st
     const bool is_visible =
         is_sender && !(role ? mail::RulesOf(*role).is_hidden_from_sender : archives.contains(address));
     if (!seen.contains(address)) row->as_object().erase("role");
+    row->as_object().erase("replaced_by");
     if (seen.contains(address) || (is_visible && named == address)) {
       shown.insert(address);
       HideFiling(seen, row);

@@ -97,7 +97,10 @@ Evaluation::Evaluation(Runner* runner, Job job)
 
 Task<Result<Plan>> Evaluation::Run() {
   const std::shared_ptr<const SiteScripts> site = runner_->site_scripts();
-  const std::vector<Stage> stages = StagesOf(*site, *job_.scripts);
+  std::vector<Stage> stages = StagesOf(*site, *job_.scripts);
+  // What the site redirects, rejects or discards for its users must still be archived.
+  if (job_.envelope->recipients[job_.recipient].role == mail::Role::kArchive)
+    std::erase_if(stages, [](const Stage& stage) { return stage.is_site; });
   std::variant<Plan, Need> result;
   const auto run = [&] { result = sieve::Run(stages, inputs_); };
   CO_RETURN_IF_ERROR(co_await ReadHeader());

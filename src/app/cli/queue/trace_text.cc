@@ -238,6 +238,7 @@ std::string TracedMailText(const json::object& mail) {
     const bool is_local = is_direct || !LocalDeliveryText(recipient).empty();
     std::string fate = FateText(recipient, is_direct);
     if (is_local && IsStillWithdrawn(mail, address)) fate += "; withdrawn since";
+    if (recipient.contains("replaced_by")) fate += "; the archive was replaced by " + TextOf(recipient, "replaced_by");
     text += fmt::format("  {}: {}{}: {}\n", recipient.contains("ended") ? "end" : "now", Printable(address),
                         Printable(for_whom), Printable(fate));
   }
