@@ -144,7 +144,8 @@ class AddressesTest(OrganisationCase):
         for recipient in (STAFF, "everybody@example.test", "staff+x@example.test"):
             self.assertEqual([self.deliver("stranger", recipient), self.deliver("forged", recipient, sender=BOB),
                               self.submit("colleague", CAROL, recipient), self.deliver("bounce", recipient, sender="")], [550] * 4)
-        self.assertEqual([self.submit("member", ALICE, STAFF), self.deliver("allowed", STAFF, sender="auditor@example.org")], [250, 250])
+        of_auditor = "From: auditor@example.org\r\nSubject: allowed\r\n\r\nA mail.\r\n"
+        self.assertEqual([self.submit("member", ALICE, STAFF), self.deliver("", STAFF, text=of_auditor)], [250, 250])
         self.assertEqual(self.deliver("as the list", CAROL, sender=STAFF, login=BOB), 550)
         self.posthorn("list", "add", STAFF, "--anyone")
         self.assertEqual(self.deliver("open", STAFF), 250)

@@ -121,12 +121,12 @@ class ForwardingTest(ForwardingCase):
         self.posthorn("list", "add", STAFF, "no-member@home.test", "member@home.test")
         self.posthorn("alias", "add", TEAM, CAROL)
         self.posthorn("alias", "add", "boss@example.test", CAROL)
-        self.put(CAROL, 'if header :is "subject" "raise" { redirect "no-carol@home.test"; }')
+        self.put(CAROL, 'if header :is "subject" "raise" { redirect "no-carol@home.test"; keep; }')
         self.assertEqual(self.deliver("raise", "boss@example.test", sender=ANN), 250)
         wait_until(lambda: self.remote.mails, "the bounce to the outside")
         self.assertIn(b"for <boss@example.test>", self.remote.mails[0].text)
         self.assertNotIn(b"carol@", self.remote.mails[0].text)
-        self.put(BOB, f'redirect "no-bob@home.test"; redirect "{STAFF}"; notify "mailto:pager@home.test";')
+        self.put(BOB, f'redirect "bob@home.test"; redirect "no-bob@home.test"; redirect "{STAFF}"; notify "mailto:pager@home.test";')
         self.assertEqual([self.submit("lunch", ALICE, BOB), self.submit("order", ALICE, TEAM)], [250, 250])
         wait_until(lambda: self.mails(ALICE) and queue_is_empty(self.node), "the bounces")
         for bounce in self.mails(ALICE).values():
@@ -143,6 +143,19 @@ class ForwardingTest(ForwardingCase):
         self.assertIn("pager@home.test", trace)
         self.assertIn('"to": "no-bob@home.test"', whereabouts)
         self.assertNotIn("member@", trace + whereabouts)
+
+    def test_a_mail_whose_only_forwarded_copy_is_refused_stays_with_its_user(self) -> None:
+        self.start_site()
+        self.add(dave := "dave@example.test")
+        self.posthorn("forwarding", "set", ALICE, "no-alice@home.test", "--no-copy")
+        self.put(BOB, 'redirect "no-bob@home.test"; notify "mailto:pager@home.test";')
+        self.posthorn("alias", "add", CAROL, "no-carol@home.test")
+        self.posthorn("alias", "add", dave, dave, "no-dave@home.test")
+        self.posthorn("list", "add", STAFF, CAROL)
+        self.assertEqual([self.leaves_to("direct", account) for account in (ALICE, BOB, CAROL, dave)], [[], ["pager@home.test"], [], [ANN]])
+        self.assertEqual(self.leaves_to("by a list", STAFF), [])
+        self.assertEqual([self.subjects_of(account) for account in (ALICE, BOB, CAROL, dave)],
+                         [["direct"], ["direct"], ["direct", "by a list"], ["direct"]])
 
     def test_forwarding_to_a_leaver_is_named_and_status_warns_until_it_is_mended(self) -> None:
         def await_warning(is_there: bool) -> None:

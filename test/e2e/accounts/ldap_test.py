@@ -234,7 +234,7 @@ class GroupsTest(LdapCase):
         self.await_rcpt(TEAM, 451)
         post = json.loads(self.node.run("list", "posts", TEAM, "--json").stdout)["id"]
         self.node.run("list", "approve", TEAM, post)
-        wait_until(lambda: "approved, but not distributed yet" in self.node.run("trace", post).stdout, "the failed attempt")
+        wait_until(lambda: "is on another server" in self.node.run("trace", post).stdout, "the failed attempt")
         self.ldap.replace("all", member=dn_of("eva"))
         self.await_rcpt(TEAM, 250)
         self.node.run("queue", "requeue", post, check=False)
@@ -249,7 +249,7 @@ class GroupsTest(LdapCase):
     def test_only_members_write_to_a_group_with_group_senders(self):
         self.start(group_senders="members")
         self.ldap.add(group("board", ["ann", "inner"]), group("inner", ["ben"]))
-        self.assertEqual(rcpt(self.node, "board@corp.test"), 550)
+        self.assertRaisesRegex(smtplib.SMTPDataError, "5.7.2", send, self.node, "board@corp.test", "of a stranger")
         with self.assertRaises(smtplib.SMTPRecipientsRefused) as refused:
             submit(self.node, EVA, EVA, "board@corp.test", "from outside")
         self.assertIn("5.7.2", str(refused.exception))

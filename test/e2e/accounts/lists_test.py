@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Lists that their owners run: the copies that members get, moderation, unsubscribe links, and what owners may do."""
+"""Mailing lists: their authors, the copies that members get, moderation, unsubscribe links, and what owners may do."""
 
 import email
 import email.utils
@@ -8,21 +8,22 @@ import os
 import re
 import smtplib
 import sys
+import unittest
 import urllib.parse
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.api_client import ApiClient, client_with_role
-from fixtures.cluster_case import run_cluster_tests
+from fixtures.cluster_case import OLDER, run_cluster_tests
 from fixtures.dns_server import DnsServer
 from fixtures.organisation import ALICE, BOB, CAROL, OrganisationCase
 from fixtures.outgoing_mail import queue_is_empty
-from fixtures.posthorn_node import PEERS, wait_until
+from fixtures.posthorn_node import PEERS, POSTHORN, wait_until
 from fixtures.remote_server import RemoteServer
 from fixtures.sieve_node import mail_text
 from outgoing.dkim_peers_test import Dkimpy
 from outgoing.forwarding_test import FRONT
 
-from cluster_nodes import settled_server
+from cluster_nodes import await_fronts, form, settle, settled_server
 
 TEAM, DAVE = "team@example.test", "dave@example.test"
 PAT, SAM, STRANGER = "pat@far.test", "sam@far.test", "who@far.test"  # SPF passes for these.
@@ -32,7 +33,7 @@ NOBODY = "member@silent.test"  # Its domain has no records.
 class ListCase(OrganisationCase):
     """Alice owns the list. All mail for other servers goes to `self.far`."""
 
-    def start_site(self, *options):
+    def start_site(self, *options, has_fields=True):
         dns, self.far = self.enterContext(DnsServer()), self.enterContext(RemoteServer())
         dns.add("far.test", "TXT", "v=spf1 ip4:192.0.2.7 -all")
         dns.add_mail_host("silent.test", "127.0.0.1")
@@ -40,13 +41,13 @@ class ListCase(OrganisationCase):
         self.start(more=f'[api]\nrequests_per_second = 1000\n[dns]\nservers = ["{dns.server}"]\n[filter]\nsuspect_at = 30\nheld_at = 80\n'
                    f'rules = "{rules}"\nrelays_in_front = ["127.0.0.1"]\n[deliver]\nroutes = ["* smtp:127.0.0.1:{self.far.port}"]\n')
         self.add(CAROL, DAVE)
-        self.posthorn("list", "add", TEAM, BOB, CAROL, PAT, SAM, *options)
+        self.posthorn("list", "add", TEAM, BOB, CAROL, PAT, SAM, *["--list-fields"] * has_fields, *options)
 
-    def post(self, subject, author, *recipients):
+    def post(self, subject, author, *recipients, sender=""):
         recipients = recipients or (TEAM,)
         login = author if author.endswith("@example.test") else ""
         text = ("" if login else FRONT) + mail_text(subject, author, ", ".join(recipients))
-        return self.deliver("", *recipients, sender=author, login=login, text=text)
+        return self.deliver("", *recipients, sender=sender or author, login=login, text=text)
 
     def await_posts(self, count, address=TEAM):
         """By their subjects."""
@@ -69,11 +70,54 @@ class ListCase(OrganisationCase):
 
 
 class OneNodeTest(ListCase):
-    def test_a_list_without_owners_is_expanded_as_before(self):
-        self.start_site("--owner", ALICE)
-        self.post("hello", STRANGER)
-        [(key, mail)] = self.outside().items()
-        self.assertEqual((key, b"List-" in mail.text, email.message_from_bytes(mail.text)["From"]), (("hello", PAT, SAM), False, STRANGER))
+    def test_owners_moderation_and_list_fields_are_independent(self):
+        def copy_of(subject):
+            self.post(subject, PAT)
+            (taken,) = (mail for key, mail in self.outside().items() if key[0] == subject and SAM in key)
+            mail = email.message_from_bytes(taken.text)
+            return "List-Id" in mail, "List-Unsubscribe" in mail, email.utils.parseaddr(mail["From"])[1], taken.sender.startswith("SRS0=")
+        self.start_site(has_fields=False)
+        for options in ((), ("--run-by", ALICE), ("--moderation", "non-members")):
+            self.posthorn("list", "add", TEAM, *options)
+            self.assertEqual(copy_of(f"with {options}"), (False, False, PAT, True))
+        self.post("waits", STRANGER)
+        self.posthorn("list", "reject", TEAM, self.await_posts(1)["waits"]["id"])
+        self.posthorn("list", "add", TEAM, "--run-by", "none", "--moderation", "nobody", "--list-fields")
+        self.assertEqual(copy_of("with fields"), (True, True, TEAM, False))
+        self.assertEqual(self.deliver("", TEAM, sender="", text=FRONT + mail_text("a bounce", STRANGER, TEAM)), 250)
+        wait_until(lambda: "a bounce" in self.subjects_of(BOB), "the post that no moderation holds")
+
+    def test_a_members_only_list_goes_by_the_verified_from_field(self):
+        self.start_site(NOBODY, "--members-only", has_fields=False)
+        for option in ("--no-list-fields", "--list-fields"):
+            self.posthorn("list", "add", TEAM, option)
+            self.assertEqual([self.post(f"tagged {option}", PAT, sender="prvs=0412ab34cd=pat@far.test"),
+                              self.post(f"by a service {option}", PAT, sender="bounces-17@far.test"),
+                              self.post("with a member's envelope", STRANGER, sender=PAT), self.post("unverified", NOBODY)],
+                             [250, 250, 550, 550])
+        self.outside()
+        self.assertCountEqual(self.subjects_of(BOB), [f"{way} {option}" for way in ("tagged", "by a service")
+                                                      for option in ("--no-list-fields", "--list-fields")])
+
+    def test_a_members_blocklist_decides_her_copy_of_any_list(self):
+        self.start_site(has_fields=False)
+        self.posthorn("filter", "bad", STRANGER, "--user", BOB)
+        for subject, options in (("plain", ()), ("fields", ("--list-fields",))):
+            self.posthorn("list", "add", TEAM, *options)
+            self.post(subject, STRANGER)
+        self.outside()
+        self.assertEqual([sorted(self.subjects_of(CAROL)), self.subjects_of(BOB), sorted(self.subjects_of(BOB, "Junk"))],
+                         [["fields", "plain"], [], ["fields", "plain"]])
+
+    def test_a_large_closed_list_in_another_domains_alias_gets_its_post(self):
+        self.start_site("--members-only", has_fields=False)
+        self.node.call("list.add", address="many@example.test", members=[f"m{i}@far.test" for i in range(1000)])
+        self.posthorn("list", "add", TEAM, "many@example.test")
+        self.posthorn("domain", "add", "second.test")
+        self.posthorn("alias", "add", "all@second.test", TEAM)
+        self.post("hello", BOB, "all@second.test")
+        self.await_subjects(CAROL, "hello")
+        self.assertEqual(sum(len(key) - 1 for key in self.outside()), 1002)
 
     def test_outside_members_get_copies_that_pass_dmarc(self):
         self.start_site("--run-by", ALICE)
@@ -195,7 +239,7 @@ class OneNodeTest(ListCase):
     def test_a_strangers_from_is_not_signed_behind_a_trusted_gateway(self):
         self.far = self.enterContext(RemoteServer())
         self.start(mail='trusted_networks = ["127.0.0.0/8"]', more=f'[deliver]\nroutes = ["* smtp:127.0.0.1:{self.far.port}"]\n')
-        self.posthorn("list", "add", TEAM, PAT, "--run-by", ALICE)
+        self.posthorn("list", "add", TEAM, PAT, "--list-fields")
         for subject, received in (("of a program", ""), ("handed on", FRONT)):
             self.deliver("", TEAM, sender=BOB, text=received + mail_text(subject, BOB, TEAM))
         authors = {subject: email.utils.parseaddr(email.message_from_bytes(mail.text)["From"])[1]
@@ -217,7 +261,7 @@ class OneNodeTest(ListCase):
 
     def test_no_other_way_passes_the_moderator(self):
         self.start_site("--run-by", ALICE, "--moderation", "everybody")
-        self.posthorn("list", "add", "outer@example.test", TEAM, "--run-by", DAVE)
+        self.posthorn("list", "add", "outer@example.test", TEAM, "--list-fields")
         self.posthorn("alias", "add", "@example.test", TEAM)
         self.posthorn("sieve", "put", DAVE, "mine", "-", "--activate", stdin=f'redirect "{TEAM}";')
         for name in ("outer", "anybody", "dave"):
@@ -263,7 +307,8 @@ class OneNodeTest(ListCase):
         self.start_site()
         self.posthorn("domain", "add", "old.test")
         self.add("own@old.test", "ann@old.test")
-        self.posthorn("list", "add", "all@old.test", "@old.test", "--run-by", "own@old.test", "--moderation", "non-members")
+        self.posthorn("list", "add", "all@old.test", "@old.test", "--run-by", "own@old.test", "--moderation", "non-members",
+                      "--list-fields")
         self.post("first", STRANGER, "all@old.test")
         self.post("second", STRANGER, "all@old.test")
         self.posthorn("list", "approve", "all@old.test", self.await_posts(2, "all@old.test")["first"]["id"])
@@ -357,6 +402,28 @@ class ClusterTest(ListCase):
         self.assertEqual(self.post("of the owner", ALICE), 250)
         self.posthorn("list", "reject", TEAM, self.node.call("list.posts", address=TEAM)["posts"][0]["id"])
         wait_until(lambda: answer() == 250, "room for a post", 600)
+
+
+@unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
+class MixedClusterTest(OrganisationCase):
+    node_count = 2
+
+    def test_what_an_older_node_would_not_judge_waits_until_all_are_upgraded(self):
+        older, self.node = self.nodes = [self.make_node(1, program=[OLDER]), self.make_node(2)]
+        await_fronts(self.without(self.nodes, form(self.nodes)))
+        self.posthorn("domain", "add", "second.test")
+        self.posthorn("list", "add", TEAM, BOB, "--members-only")
+        self.posthorn("list", "add", "all@second.test", ALICE, TEAM)
+        self.fails("needs `--list-fields`", "list", "add", TEAM, "--moderation", "everybody")
+        self.assertEqual([self.submit("early", ALICE, "all@second.test"), self.submit("direct", BOB, TEAM)], [451, 250])
+        older.stop()
+        older.program = [POSTHORN]
+        older.start()
+        await_fronts(self.without(self.nodes, settle(self.nodes)))
+        wait_until(lambda: self.submit("of a stranger", ALICE, "all@second.test") == 250, "the new cluster version", 60)
+        self.assertEqual(self.submit("of a member", BOB, "all@second.test"), 250)
+        wait_until(lambda: queue_is_empty(self.node), "an empty queue", 60)
+        self.await_subjects(BOB, "direct", "of a member")
 
 
 if __name__ == "__main__":

@@ -17,7 +17,7 @@ class ListsTest(ConsoleCase):
     def test_an_owner_runs_a_list(self) -> None:
         self.start_site()
         self.add(CAROL)
-        self.posthorn("list", "add", TEAM, ALICE)
+        self.posthorn("list", "add", TEAM, ALICE, "--list-fields")
         self.log_in(ALICE)
         self.open_page("lists", TEAM)
         self.do_dialog("Edit", {"Owners (optional)": BOB})

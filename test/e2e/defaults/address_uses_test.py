@@ -112,7 +112,7 @@ class UsesTest(OrganisationCase):
 
     def test_a_closed_list_of_another_domain_refuses_only_its_own_copy(self):
         self.own.call("POST", "/lists", {"address": MINE, "members": [CAROL, BOARD]})
-        self.own.call("POST", "/lists", {"address": "run@example.test", "members": [CAROL, BOARD], "owners": [ALICE]})
+        self.own.call("POST", "/lists", {"address": "run@example.test", "members": [CAROL, BOARD], "owners": [ALICE], "list_fields": True})
         self.own.call("POST", "/aliases", {"address": "help@example.test", "targets": [CAROL, BOARD]})
         ways = (MINE, "run@example.test", "help@example.test")
         posts = [(f"{author} to {way}", author, way) for author in (ALICE, BOB) for way in ways]
@@ -132,6 +132,14 @@ class UsesTest(OrganisationCase):
         self.assertEqual(self.submit("refused", ALICE, MINE), 250)
         wait_until(lambda: self.mails(CAROL) and queue_is_empty(self.node), "the bounce")
         self.assertFalse(self.mails(BOSS))
+
+    def test_a_closed_list_behind_a_catch_all_refuses_only_its_own_copy(self):
+        self.posthorn("alias", "add", "@b.test", BOARD)
+        self.own.call("POST", "/lists", {"address": MINE, "members": [CAROL, "anybody@b.test"]})
+        self.assertEqual([self.submit(f"of {one}", one, MINE) for one in (ALICE, BOB)], [250, 250])
+        self.await_subjects(CAROL, f"of {ALICE}", f"of {BOB}")
+        wait_until(lambda: queue_is_empty(self.node), "an empty queue")
+        self.await_subjects(BOSS, f"of {BOB}")
 
     def test_status_names_a_closed_list_within_an_open_one(self):
         self.own.call("POST", "/lists", {"address": MINE, "members": [ALICE, BOARD]})

@@ -85,7 +85,7 @@ class HoldCopiesTest(unittest.TestCase):
         self.start({"mail.alias_files": [aliases.name]})
         self.site.run("hold", "add", BOB, "--reason", "Case 17")
         self.site.run("alias", "add", "@example.org", ANN)
-        self.site.run("list", "add", "club@example.org", ANN, BOB, "--run-by", BOB)
+        self.site.run("list", "add", "club@example.org", ANN, BOB, "--list-fields")
         addresses = [ANN, "club@example.org", "sales@example.org", "unknown@example.org"]
         for address in addresses:
             self.site.submit(message(address, BOB, address), address, login=BOB)

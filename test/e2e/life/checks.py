@@ -3,7 +3,7 @@
 import collections
 import contextlib
 
-from life.clients import STRANGER, TEMPORARY, Imap, NotYet, Refused, call_api, expect_positive, is_invitation, is_left_out, smtp_session
+from life.clients import TEMPORARY, Imap, NotYet, Refused, call_api, expect_positive, is_invitation, is_left_out, smtp_session
 from life.dav_model import identify, synchronise_collection, with_dav
 from life.jmap_model import AccountCopy, Browser, Jmap, synchronise, with_jmap
 from life.model import FOLDERS, kind_of
@@ -320,10 +320,13 @@ def rules_and_delegates(site, model):
 
 
 def recipients(site, model):
-    """Exactly the valid addresses are accepted. This uses LMTP, where rejections do not harm the client's reputation."""
+    """Exactly the valid addresses are accepted. This uses LMTP, where rejections do not harm the client's reputation.
+
+    It has no sender, which a members-only list refuses already at RCPT.
+    """
     deferral = contextlib.suppress(NotYet) if model.hoarder else contextlib.nullcontext()
     with deferral, smtp_session(site.node, "lmtp") as client:
-        expect_positive(client.mail(STRANGER), "MAIL")
+        expect_positive(client.mail(""), "MAIL")
         for address in model.addresses():
             reply = client.rcpt(address)
             if model.resolve(address):

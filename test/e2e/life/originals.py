@@ -9,8 +9,8 @@ from life.clients import STRANGER, is_left_out, text_of
 ADDED_FIELDS = re.compile(rb"((Return-Path|Delivered-To|X-Original-To|Received|Authentication-Results"
                           rb"|X-Posthorn-(Verdict|Warning|Sender|Footer)|List-Unsubscribe(-Post)?"
                           rb"|X-Envelope-(From|To)|X-Spam-(Flag|Status)|X-Sieve-Redirected-From):[^\r\n]*\r\n([ \t][^\r\n]*\r\n)*)*")
-# A list that takes posts puts these at the end of the header.
-LIST_FIELDS = re.compile(rb"List-Id: .*\r\n(List-(Post|Owner|Help): .*\r\n){3}Precedence: list\r\nX-Loop: .*\r\n")
+# A list with moderation or List- fields puts these at the end of the header.
+LIST_FIELDS = re.compile(rb"(List-Id: .*\r\n(List-(Post|Owner|Help): .*\r\n){3}Precedence: list\r\n)?X-Loop: .*\r\n")
 CLOCK_SLACK_SECONDS = 2
 
 

@@ -2,6 +2,7 @@
 Two nodes in a row, a DNS and a next hop of our own; Debian's dkimpy checks the seals."""
 
 import email
+import email.utils
 import gzip
 import json
 import os
@@ -39,7 +40,7 @@ class Forwarding(unittest.TestCase):
     def setUp(self):
         self.dns = self.enterContext(DnsServer())
         self.dns.add("outside.test", "TXT", "v=spf1 ip4:192.0.2.7 -all")
-        self.dns.add("_dmarc.outside.test", "TXT", "v=DMARC1; p=reject; rua=mailto:reports@outside.test")
+        self.dns.add("_dmarc.outside.test", "TXT", "v=DMARC1; p=none; rua=mailto:reports@outside.test")
         self.remote = self.enterContext(RemoteServer())
         self.taken = 0
 
@@ -117,6 +118,29 @@ class Forwarding(unittest.TestCase):
         self.assertIn(b"Final-Recipient: rfc822; info@example.test", bounce.text)
         self.assertNotIn(b"no-one@", bounce.text)
         wait_until(lambda: "sent as SRS0=" in node.run("trace", "--from", ANN).stdout, "the trace to show the rewritten sender")
+
+    def test_each_way_of_passing_mail_on_survives_a_policy_that_only_spf_meets(self):
+        node = self.node("example.test", "who@far.test")
+        self.dns.add("bank.test", "TXT", "v=spf1 ip4:192.0.2.7 -all")
+        self.dns.add("_dmarc.bank.test", "TXT", "v=DMARC1; p=reject")
+        records = os.path.join(node.folder, "records")
+        with open(records, "w") as file:
+            file.write(self.make_key(node, "example.test"))
+        node.run("user", "add", "cy@example.test", "--no-password")
+        node.run("forwarding", "set", "cy@example.test", "who@far.test", "--no-copy")
+        node.run("list", "add", "club@example.test", "who@far.test")
+        for address in ("info@example.test", "cy@example.test", "club@example.test"):
+            self.assertEqual(say(node, "clerk@bank.test", address, TEXT.format("statement").replace(ANN, "clerk@bank.test")), 250)
+            taken = self.next_mail()
+            mail = email.message_from_bytes(taken.text)
+            self.assertEqual([email.utils.parseaddr(field) for field in (*mail.get_all("From"), mail["Reply-To"])],
+                             [(f"Ann via {address.split('@')[0]}", address), ("Ann", "clerk@bank.test")])
+            self.assertEqual((mail.get_payload(), taken.sender.split("@")[1]), ("Hello  there.\r\n", "example.test"))
+            self.assertIn("d=example.test", mail["DKIM-Signature"])
+            if os.path.exists(os.path.join(PEERS, "python3-dkim")):
+                self.assertEqual(Dkimpy(None).verify(taken.text, records), "pass")
+        self.assertEqual(say(node, ANN, "info@example.test", TEXT.format("no policy")), 250)
+        self.assertEqual(email.message_from_bytes(self.next_mail().text)["From"], f"Ann <{ANN}>")
 
     def test_other_mail_keeps_its_sender(self):
         node = self.node("example.test", "who@far.test")

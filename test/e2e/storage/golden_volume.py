@@ -538,7 +538,7 @@ def write_lists(name):
     """
     with golden_node() as node:
         start(node)
-        node.run("list", "add", MODERATED, ALICE, BOB, "pat@far.test", "--moderation", "everybody")
+        node.run("list", "add", MODERATED, ALICE, BOB, "pat@far.test", "--moderation", "everybody", "--list-fields")
         for subject in ("approved", "waiting"):
             send(node, message(subject), recipients=(MODERATED,))
         wait_until(lambda: len(rows(node, "list", "posts", MODERATED)) == 2, "the posts")

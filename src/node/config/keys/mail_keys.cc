@@ -265,7 +265,7 @@ std::vector<ConfigKey> ForwardKeys() {
   return {
       {"forward.rewrite_sender", &C::forward_rewrite_sender,
        "Rewrites the envelope sender (SRS) of outside mail that an alias forwards to another server, so that it passes "
-       "SPF there.",
+       "SPF there, and From if it would fail DMARC.",
        kReload},
       {"forward.seal", &C::forward_seal,
        "Adds an ARC seal with this server's authentication results to such mail, if the alias's domain has a DKIM key.",

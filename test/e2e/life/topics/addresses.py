@@ -50,7 +50,8 @@ def moderate_post(life):
     address, mail = life.new_address("moderated"), life.new_name("note")
     members = [account.address for account in life.some_of(life.model.accounts.values())]
     decision = life.one_of(["list.approve", "list.reject"])
-    life.step(Call(Site.command, "list.add", address=address, members=members, moderation="everybody"))
+    life.step(Call(Site.command, "list.add", address=address, members=members, moderation="everybody",
+                   list_fields=life.one_of([False, True])))
     if decision == "list.approve":
         life.model.accept(mail, members)
     life.step(Call(post_and_decide, address, mail, decision))
