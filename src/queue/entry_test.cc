@@ -361,6 +361,7 @@ TEST(QueuePartition, AMailTakesFewBytes) {
   bare.helo.clear();
   bare.auth_account.clear();
   bare.protocol.clear();
+  bare.form = Form::kOld;  // What the typed form adds is shared between mails too.
   std::string encoded;
   mail::Encode(bare, encoded);
   EXPECT_LE(sizeof(MailState) + 12 + encoded.size(), 128u);

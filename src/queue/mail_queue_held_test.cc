@@ -54,6 +54,26 @@ using States = std::vector<RecipientState>;
 constexpr RecipientState kHeld = RecipientState::kHeld;
 constexpr RecipientState kWaiting = RecipientState::kWaiting;
 
+TEST_F(HeldMailQueue, OnlyMailOfTheOldFormHasItsArchivesLookedUpAlsoAfterASnapshot) {
+  mail::Envelope envelope = EnvelopeTo({"vault@x.test"}, mail::Class::kHeld);
+  const QueueId typed = *Run(EnqueueText(&queue(), envelope, "text"));
+  envelope.form = Form::kOld;
+  const QueueId old = *Run(EnqueueText(&queue(), envelope, "text"));
+  const auto roles = [&] {
+    const auto role_of = [this](QueueId id) {
+      return queue().Show(id).value_or(QueuedMail()).envelope.recipients.at(0).role;
+    };
+    return std::pair(role_of(typed), role_of(old));
+  };
+  for (int round = 0; round < 2; ++round) {
+    EXPECT_EQ(roles(), std::pair(mail::Role::kAddressee, mail::Role::kAddressee));
+    queue().SetArchiveFinder([](mail::Envelope* found) { found->recipients[0].role = mail::Role::kArchive; });
+    EXPECT_EQ(roles(), std::pair(mail::Role::kAddressee, mail::Role::kArchive));
+    for (const QueueId id : {typed, old}) ASSERT_TRUE(Run(node_->log->SnapshotNow(id.partition)).has_value());
+    Crash();
+  }
+}
+
 TEST_F(HeldMailQueue, HasItsOwnOldestAgeWhichFollowsEveryChange) {
   using Ages = std::pair<std::chrono::seconds, std::chrono::seconds>;
   const auto waiting_and_held = [this] { return Ages(queue().OldestAge(kWaiting), queue().OldestAge(kHeld)); };

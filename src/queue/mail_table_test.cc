@@ -35,11 +35,19 @@ SavedMail RandomMail(replog::Index index, base::Random* random) {
   mail.envelope.protocol = "ESMTPS";
   mail.envelope.received = mail.queued_at - std::chrono::microseconds(random->Below(100'000));
   mail.envelope.cls = mail.cls;
+  mail.envelope.form = random->Below(2) == 0 ? Form::kOld : Form::kTyped;
+  mail.envelope.origin = static_cast<mail::Origin>(random->Below(std::to_underlying(mail::kLastOrigin) + 1));
+  if (random->Below(4) == 0) mail.envelope.owner = {decltype(mail::Owner::id)(random->Next()), Word(random, 30)};
+  if (random->Below(8) == 0) mail.envelope.redirectors = {Word(random, 30), Word(random, 30)};
   const std::size_t recipients = random->Below(50) == 0 ? 300 : 1 + random->Below(3);
   for (std::size_t i = 0; i < recipients; ++i) {
     mail.envelope.recipients.push_back({.address = Word(random, 30) + "@x.test",
                                         .notify = static_cast<std::uint8_t>(random->Below(16)),
                                         .original = random->Below(8) == 0 ? "rfc822;" + Word(random, 9) : ""});
+    mail::Recipient& added = mail.envelope.recipients.back();
+    added.role = static_cast<mail::Role>(random->Below(std::to_underlying(mail::kLastRole) + 1));
+    if (added.role == mail::Role::kArchive) added.shard = Word(random, 30);
+    if (added.role == mail::Role::kListMember) added.list_note = Word(random, 30);
     mail.recipients.push_back(
         {RecipientState::kWaiting, static_cast<std::uint32_t>(random->Below(9)), kNow, {.answer = "later"}});
   }

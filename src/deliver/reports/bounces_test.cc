@@ -436,7 +436,7 @@ TEST_F(NoticesTest, GoToWhomAnAliasLeadsAndEndAtAPostmasterWhoIsOne) {
   EXPECT_EQ(queue().Show(doubled.id)->recipients[1].state, RecipientState::kHeld);
   // Strangers have no mail held by saying that it is for the postmaster.
   mail::Envelope envelope = doubled.envelope;
-  envelope.client_ip = "192.0.2.7";
+  envelope.origin = mail::Origin::kSmtp;
   const queue::QueueId id = Add(envelope);
   Record(Take(), {Rejected(0), Rejected(1)});
   EXPECT_FALSE(queue().Show(id).has_value());

@@ -118,6 +118,7 @@ Task<Result<std::optional<smtp::Refusal>>> HandOver::Submit() {
                            .is_trusted = true,
                            .protocol = mail.is_from_client() ? "JMAP" : "CalDAV",
                            .origin = mail.is_from_client() ? mail::Origin::kJmap : mail::Origin::kCalendar,
+                           .account_id = outbox_->account(),
                            .era = world_->mail->era()};
   smtp::StoredMail stored(&submission, std::move(source));
   refusal = co_await stored.Send(std::move(client));

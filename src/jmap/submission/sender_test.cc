@@ -255,6 +255,9 @@ TEST(Sender, WaitsForItsTimeRemovesBccAndLeavesNoTicket) {
   const queue::QueuedMail queued = node.queue()->List({}, 2).at(0);
   EXPECT_EQ(queued.envelope.id, id);
   EXPECT_EQ(queued.envelope.auth_account, "ann@a.test");
+  EXPECT_EQ(queued.envelope.origin, mail::Origin::kJmap);
+  EXPECT_EQ(queued.envelope.owner.address, "ann@a.test");
+  EXPECT_NE(queued.envelope.owner.id, store::AccountId());
   EXPECT_FALSE(node->Do(node.queue()->ReadBody(queued.id, 0, queued.size_bytes)).contains("secret"));
   EXPECT_TRUE(node.queue()->OpenAnswers().empty());
 }

@@ -150,7 +150,8 @@ class Session final : private MailSource {
   bool extended_ = false;
   bool has_begun_mail_ = false;  // A MAIL command has been admitted on this connection.
   std::string account_;          // Authenticated as; empty: not.
-  Auth auth_;                    // The exchange that was asked for.
+  store::AccountId account_id_;
+  Auth auth_;  // The exchange that was asked for.
   auth::UserSession user_;
   Bdat chunk_;
 

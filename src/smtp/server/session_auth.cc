@@ -35,6 +35,7 @@ async::Task<bool> Session::UpgradeToTls() {
   helo_.clear();
   extended_ = false;
   account_.clear();
+  account_id_ = {};
   co_return true;
 }
 
@@ -123,6 +124,7 @@ async::Task<void> Session::LoggedIn(std::string account) {
                                  *connection_, [this] { Disconnect(); });
   if (!opened) co_return RefuseLogin(account, opened.error());
   account_ = std::move(account);
+  account_id_ = store::AccountId(user_.login().user.account_id);
   if (services_->metrics.logins != nullptr) services_->metrics.logins->Add();
   auth::LogLogin("smtp", account_, *connection_, base::LogField("mechanism", auth_.mechanism));
   Reply(235, "2.7.0 Authentication successful");

@@ -228,6 +228,7 @@ ClientFacts Session::DescribeClient() const {
           .is_trusted = is_trusted(),
           .protocol = std::string(protocol()),
           .origin = settings_->lmtp ? mail::Origin::kLmtp : by_smtp,
+          .account_id = account_id_,
           .era = era_,
           .marks_spam = settings_->lmtp};
 }

@@ -205,9 +205,6 @@ Task<std::optional<Refusal>> Submission::BeginMessage(ClientFacts client, MailSo
       refusal = co_await ApplyPolicyOfSender();
     }
   }
-  if (const auto known =
-          context_.account.empty() ? std::nullopt : context_.services->mail->FindKnownRecipient(context_.account))
-    client.account_id = known->id;
   AddTeamCopy();
   intake_.emplace(IntakeContext{.settings = context_.settings,
                                 .services = context_.services,
