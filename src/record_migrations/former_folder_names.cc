@@ -3,6 +3,7 @@
 #include <string>
 
 #include "accounts/lifecycle/detached.h"
+#include "accounts/lifecycle/tombstone.h"
 #include "accounts/rights/open_subfolders.h"
 #include "gateway/sharing.h"
 #include "record_migrations/steps.h"
@@ -28,7 +29,28 @@ base::Result<> KeepAllExclusions(std::optional<AccessList>& list) {
   return {};
 }
 
+base::Result<> KeepExclusionsOfPurged(std::optional<accounts::Tombstone>& purged) {
+  if (!purged) return {};
+  for (auto& [name, bytes] : purged->rights) {
+    if (!name.starts_with(accounts::DetachedNameOf<AccessList>("/"))) continue;
+    const store::AccountValue stored{.name = name, .bytes = bytes};
+    ASSIGN_OR_RETURN(const auto change, store::EditValue<AccessList>(name, stored, KeepAllExclusions));
+    if (change) bytes = change->bytes.value_or(bytes);
+  }
+  return {};
+}
+
 }  // namespace
+
+async::Task<base::Result<>> AssumeFormerFolderNamesOfPurged(const accounts::Site* site) {
+  ASSIGN_OR_CO_RETURN(const auto tombstones, co_await accounts::ListAllRows<accounts::Tombstone>(site->mail));
+  for (const auto& [key, purged] : tombstones) {
+    const base::Result<> kept = co_await gateway::UpdateRecord<accounts::Tombstone>(
+        site->mail, store::kSiteTableAccount, key, KeepExclusionsOfPurged);
+    if (!kept && kept.error().code() != base::Errc::kLimit) co_return kept;
+  }
+  co_return base::Result<>();
+}
 
 async::Task<base::Result<>> AssumeFormerFolderNames(const accounts::Site* site, store::AccountId account) {
   // A removed account holds the grants that it has given and got.

@@ -40,6 +40,8 @@ constexpr std::array kMigrations{
               .of_account = AssumeFormerFolderNames,
               .cluster_version = 7,
               .is_after_restores = false},
+    Migration{
+        .name = "former-folder-names-of-purged", .of_site = AssumeFormerFolderNamesOfPurged, .cluster_version = 7},
 };
 
 // Removed accounts are included, because they can be undeleted. They are read last, so that no removal hides an

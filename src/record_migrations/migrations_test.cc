@@ -8,6 +8,7 @@
 
 #include "accounts/audit_log.h"
 #include "accounts/lifecycle/detached.h"
+#include "accounts/lifecycle/tombstone.h"
 #include "accounts/login/app_passwords.h"
 #include "accounts/login/login_state.h"
 #include "accounts/notices.h"
@@ -110,6 +111,9 @@ TEST_F(Migrations, AnUpgradeButNoRestoreAssumesThatHiddenFoldersHadOtherNames) {
                                   {"dan", 7, kReads}}};
   const std::string detached = accounts::DetachedNameOf<AccessList>("/held/1");
   node_.Do(mail_.ChangeValues(id_, {accounts::PutRow("", old), accounts::PutDetached("/held/1", old)}));
+  const std::string purged = accounts::KeyOf(store::AccountId(id_.value() + 100));
+  const accounts::Tombstone tombstone{.address = "eve@example.test", .rights = {{detached, base::EncodeRecord(old)}}};
+  node_.Do(accounts::Commit(&site_, {accounts::PutRow(purged, tombstone)}));
   node_.Do(MigrateAccount(&site_, id_));
   EXPECT_TRUE(node_.Do(gateway::ReadAccessList(&mail_, id_)) == old);
   node_.Do(MigrateSite(&site_));
@@ -117,6 +121,8 @@ TEST_F(Migrations, AnUpgradeButNoRestoreAssumesThatHiddenFoldersHadOtherNames) {
   for (const char* const user : {"bob", "dan"}) expected.grants.push_back({user, store::kDeletedMailboxes, 0});
   EXPECT_TRUE(node_.Do(gateway::ReadAccessList(&mail_, id_)) == expected);
   EXPECT_EQ(node_.Do(mail_.GetValue(id_, detached)).value_or(store::AccountValue()).bytes,
+            base::EncodeRecord(expected));
+  EXPECT_EQ(node_.Do(accounts::ReadRow<accounts::Tombstone>(&mail_, purged)).value_or(tombstone).rights.at(0).second,
             base::EncodeRecord(expected));
 }
 

@@ -30,5 +30,7 @@ async::Task<base::Result<>> AdoptLegacyRules(const accounts::Site* site, store::
 // Releases up to b5f4e977 did not note that a hidden folder had left its name, which a rule may still use. So this
 // assumes it of each one: see store::AccessList::KeepExclusions().
 async::Task<base::Result<>> AssumeFormerFolderNames(const accounts::Site* site, store::AccountId account);
+// Does the same to the grants that the restore of a purged account brings back.
+async::Task<base::Result<>> AssumeFormerFolderNamesOfPurged(const accounts::Site* site);
 
 }  // namespace record_migrations

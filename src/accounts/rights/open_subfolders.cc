@@ -140,7 +140,7 @@ Task<Result<>> EndSharingOfAllFolders(const Site* site, store::AccountId owner, 
       site->mail, account, /*grants=*/false, gateway::UpdateRecord<AccessList>(site->mail, owner, {}, edit)));
   base::LogWarning("sharing_ended",
                    {{"account", account.address},
-                    {"advice", "its access list is too full to hide folders; see `posthorn acl list`"}});
+                    {"do", "its access list is too full to hide folders; remove some rights, and share it again"}});
   if (groups) co_return co_await Commit(site, {RemoveRow<GroupRights>(KeyOf(owner))});
   co_return Result<>();
 }

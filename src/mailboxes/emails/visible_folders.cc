@@ -136,7 +136,7 @@ void VisibleFolders::ShowAll() {
 
 void VisibleFolders::ShowShared(const store::UserAccess& access, const Subscriptions& subscriptions) {
   viewer_.seen_mark = store::UserView(access.user).seen_mark();
-  // The era is random, the same at every node, and never shown.
+  // The era is random and the same at every node, and no answer contains it.
   state_key_ = mail::DigestOf("state " + std::to_string(summary_.cursor.state.era) + viewer_.seen_mark);
   prefix_ = gateway::PrefixOfShared(summary_.address, access.list);
   store::Rights granted = 0;

@@ -140,6 +140,16 @@ class WaysIn(HiddenCase):
         self.by_sieve("Private/Pay")
         self.assertEqual((self.subjects("Private/Pay"), self.rights("Private"), self.rights("Private/Pay")), (["filed"], {}, {}))
 
+    def test_a_rule_recreates_a_hidden_folder_hidden_after_a_purge_and_a_restore(self):
+        self.alice.do("RENAME Private People")
+        backup = os.path.join(self.node.folder, "backup")
+        self.node.run("backup", backup)
+        self.node.run("user", "remove", "--yes", "--purge", ALICE)
+        self.node.run("restore", backup, "--account", ALICE)
+        self.alice = self.enterContext(RawImap(self.node.ports["imap"], ALICE, "posthorn"))
+        self.by_sieve("Private")
+        self.assertEqual([self.rights(name) for name in ("Private", "People", "INBOX")], [{}, {}, {BOB: WRITE}])
+
     def test_the_rule_of_another_user_recreates_a_hidden_folder_hidden(self):
         self.node.run("acl", "grant", ALICE, CAROL, "--rights", "write")
         self.alice.do("DELETE Private")
