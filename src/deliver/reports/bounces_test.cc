@@ -32,7 +32,7 @@ constexpr std::string_view kPostmaster = "postmaster@example.test";
 
 // Outcomes as couriers give them.
 queue::RecipientOutcome Rejected(std::uint32_t recipient) {
-  return {recipient, Outcome::kRejected, "550 5.1.1 no such user", "", "mx.remote.test"};
+  return {recipient, Outcome::kRejected, "550 5.1.1 no such user", "5.1.1", "mx.remote.test"};
 }
 queue::RecipientOutcome Later(std::uint32_t recipient) {
   return {recipient, Outcome::kRetryLater, "451 4.3.0 later", "", "mx.remote.test"};
@@ -367,11 +367,12 @@ TEST_F(NoticesTest, AnInternalErrorNamesNoFolderOfTheServer) {
   const std::string told = "4.3.0 volume.mffs has no space; open '1.log' (b): I/O error";
   const std::string remote = "451 4.3.0 see /help/full";
   const queue::QueueId id = Add(queue::EnvelopeTo({"a@x.test", "b@x.test"}));
-  Record(Take(), {{0, Outcome::kRetryLater, error}, {1, Outcome::kRetryLater, remote, "", "mx.remote.test"}});
+  Record(Take(),
+         {{0, Outcome::kRetryLater, error, "4.3.0"}, {1, Outcome::kRetryLater, remote, "4.3.0", "mx.remote.test"}});
   EXPECT_EQ(AnswerOf(id, 0), told);
   EXPECT_EQ(AnswerOf(id, 1), remote);
   clock_.Advance(std::chrono::days(30));
-  Record(Take(), {{0, Outcome::kRetryLater, error}, Delivered(1)});
+  Record(Take(), {{0, Outcome::kRetryLater, error, "4.3.0"}, Delivered(1)});
   const std::string bounce = TextOf(Take());
   EXPECT_THAT(bounce, HasSubstr("volume.mffs"));
   EXPECT_THAT(bounce, Not(HasSubstr("/srv")));

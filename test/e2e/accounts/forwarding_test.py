@@ -34,12 +34,12 @@ LEGACY = (" " + json.dumps({"forward": {"keep": False, "to": [HOME]}, "rules": [
 
 
 class ForwardingCase(OrganisationCase):
-    def start_site(self, mail: str = "") -> None:
+    def start_site(self, mail: str = "", more: str = "") -> None:
         dns, self.remote = self.enterContext(DnsServer()), self.enterContext(RemoteServer())
         self.sieve_port = free_port()
         self.start(mail=mail, volume_size="256MiB", more=f'[dns]\nservers = ["{dns.server}"]\n[filter]\nsuspect_at = 30\nheld_at = 80\n'
                    f'[deliver]\nroutes = ["* smtp:127.0.0.1:{self.remote.port}"]\n'
-                   f'[managesieve]\nlisten = ["{self.network}.{{number}}:{self.sieve_port}"]\n')
+                   f'[managesieve]\nlisten = ["{self.network}.{{number}}:{self.sieve_port}"]\n{more}')
         self.add(CAROL)
 
     def make_node(self, number: int, *arguments: Any, **keys: Any) -> Any:

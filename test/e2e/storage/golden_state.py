@@ -137,6 +137,11 @@ def still_changes(recipients):
 
 def traced(mail):
     names = ("queue_id", "mail_id", "time_us", "path", "class", "bytes", "sender", "client_ip", "helo", "account", "protocol", "verdict", "events")
+    for event in mail["events"]:
+        for attempt in event.get("recipients", []):
+            # The answer is rendered from these, and older programs had neither.
+            attempt.pop("outcome", None)
+            attempt.pop("hold", None)
     return {name: mail[name] for name in names if name in mail}
 
 

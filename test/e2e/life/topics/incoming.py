@@ -76,7 +76,7 @@ def sieve_into_shared_folder(life):
     user.kept += [mail] * user.is_held
     life.step(Call(send, "smtp", mail, [user.address]))
     user.script = Script()
-    life.step(Call(put_script, user.address, "keep"))
+    life.step(Call(put_script, user.address, "keep"), Call(expect_traced_filing, mail, owner.path_for(user, folder)))
 
 
 def set_script(life, account):
@@ -130,6 +130,14 @@ def expect_no_older_history(site, address, account):
         kind, _, number = row["subject"].partition("-")
         if kind in GOOD_KINDS and "folder" not in row:
             assert int(number) > int(account.rpartition("-")[2]), f"{address} sees a predecessor's mail: {row}"
+
+
+def expect_traced_filing(site, mail, folder):
+    """A fault may have taken the attempt from the history, but not just its actions."""
+    for traced in site.command("trace.find", subject=mail)["mails"]:
+        for row in traced["recipients"] if traced["subject"] == mail else []:
+            if row.get("outcome", {}).get("filing") == "actions":
+                assert ("fileinto", folder) in [(one["kind"], one.get("target")) for one in row["outcome"]["actions"]], row
 
 
 def put_script(site, address, action):
