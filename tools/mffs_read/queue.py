@@ -7,10 +7,12 @@ from mffs_read.wire import Cursor, Damaged
 
 ENQUEUE, OUTCOME, CONTROL, OUTCOME_WITH_NOTICE, CLOSE_ANSWERS, DIGEST, FOLLOW_UP = range(1, 8)
 NEWEST_TYPE = FOLLOW_UP
-NEWEST_VERSIONS = {ENQUEUE: 3, OUTCOME: 4, OUTCOME_WITH_NOTICE: 2, CONTROL: 3}
+NEWEST_VERSIONS = {ENQUEUE: 4, OUTCOME: 4, OUTCOME_WITH_NOTICE: 2, CONTROL: 3}
 OPEN_ANSWERS = 4        # The version of a snapshot's pieces that have no mails.
 WITH_TICKET = 3         # The version of enqueue entries whose mark names a ticket.
+WITH_TYPED_ENVELOPE = 4  # Of those that all have a mark, which may be empty or name a ticket.
 OPEN_TICKET = b"\x01"
+LAST_TICKET_KIND = 3
 WITH_FOLLOW_UPS = 5     # The version of those whose recipients may have follow-ups.
 WITH_TYPED_ATTEMPTS = 6
 WAITING, DELIVERED, HELD, BOUNCED = 0, 2, 3, 4
@@ -22,6 +24,11 @@ CLASSES = ("normal", "known", "bulk", "suspect", "held", "unjudged")
 CLASS_HELD, CLASS_UNJUDGED = 4, 5
 HOLD, RELEASE, REQUEUE, RECLASS, REMOVE, JUDGE = 1, 2, 3, 4, 5, 6
 BODY_TYPES = ("7BIT", "8BITMIME", "BINARYMIME")
+TYPED_ENVELOPE = 6
+ROLES = ("addressee", "list_post", "list_rest", "list_member", "archive", "addressed_archive", "policy_copy", "team_sent_copy",
+         "forwarded", "returned")
+ORIGINS = ("smtp", "submission", "lmtp", "jmap", "calendar", "rule", "rule_report", "list", "notice", "postmaster_notice",
+           "dmarc_report", "tls_report")
 RECIPIENTS_MAX = 1 << 20
 ALIASES_MAX = 1 << 20
 
@@ -52,7 +59,7 @@ class QueuedMail:
 
 def read_envelope(data):
     cursor = Cursor(data, "an envelope")
-    version = cursor.version(1, 5)
+    version = cursor.version(1, TYPED_ENVELOPE)
     flags, body, mail_class, ret, received = cursor.u8(), cursor.u8(), cursor.u8(), cursor.u8(), cursor.i64()
     if flags > 1 or body > 2 or mail_class >= len(CLASSES) or ret > 2:
         raise Damaged("an envelope has a value that cannot be")
@@ -75,12 +82,23 @@ def read_envelope(data):
         if not 0 < count <= left:
             raise Damaged("an envelope has a value that cannot be")
         left -= count
-    for _ in envelope["recipients"] if version >= 5 else ():
+    for recipient in envelope["recipients"] if version >= 5 else ():
         role, note = cursor.u8(), cursor.text()
-        if role > 3 or (note and not role):
+        if role >= (len(ROLES) if version == TYPED_ENVELOPE else 4) or (note and not role):
             raise Damaged("an envelope has a value that cannot be")
+        if version == TYPED_ENVELOPE:
+            recipient["role"] = ROLES[role]
+    if version == TYPED_ENVELOPE:
+        origin, owner_id, owner = cursor.u8(), cursor.varint(), cursor.string()
+        if origin >= len(ORIGINS):
+            raise Damaged("an envelope has a value that cannot be")
+        envelope |= {"origin": ORIGINS[origin], "owner_id": owner_id, "owner": owner, "redirectors": read_aliases(cursor)}
     cursor.end()
     return envelope
+
+
+def names_ticket(mark: bytes) -> bool:
+    return len(mark) >= 17 and (len(mark) - 17) % 4 == 0 and 1 <= mark[0] <= LAST_TICKET_KIND
 
 
 def read_aliases(cursor):
@@ -181,9 +199,10 @@ class QueueState:
         queued = cursor.i64()
         if version >= 2:
             mark = bytes(cursor.text())
-            if version == WITH_TICKET and not self._is_admitted(mark):
+            if version >= WITH_TICKET and names_ticket(mark) and not self._is_admitted(mark):
                 return
-            self.marks[entry.index] = mark
+            if mark:
+                self.marks[entry.index] = mark
         envelope = read_envelope(cursor.take(cursor.left()))
         recipients = [Recipient(one["address"], next_attempt=queued) for one in envelope["recipients"]]
         mail_class = entry.mail_class
@@ -195,7 +214,7 @@ class QueueState:
     def _outcome_with_notice(self, entry, cursor):
         outcome = Cursor(cursor.text(), cursor.what)
         takes_notice = self._outcome(outcome, outcome.version(1, NEWEST_VERSIONS[OUTCOME]))
-        version = cursor.version(1, 2)
+        version = cursor.version(1, WITH_TYPED_ENVELOPE)
         if takes_notice:
             self._enqueue(entry, cursor, version)
 
@@ -206,14 +225,14 @@ class QueueState:
             if mail is None or number >= len(mail.recipients) or mail.recipients[number].state != HELD:
                 continue
             mail.recipients[number].told_of_delay, mail.recipients[number].next_attempt = True, kept_until
-        self._enqueue(entry, cursor, cursor.version(1, 2))
+        self._enqueue(entry, cursor, cursor.version(1, WITH_TYPED_ENVELOPE))
 
     def _follow_up(self, entry: Entry, cursor: Cursor) -> None:
         cause, number, slot = self.mails.get(cursor.varint()), cursor.varint(), 1 << cursor.u8()
         recipient = cause.recipients[number] if cause is not None and number < len(cause.recipients) else None
         if recipient is not None and not recipient.is_over() and not recipient.follow_ups & slot:
             recipient.follow_ups |= slot
-            self._enqueue(entry, cursor, cursor.version(1, 2))
+            self._enqueue(entry, cursor, cursor.version(1, WITH_TYPED_ENVELOPE))
 
     def _outcome(self, cursor, version):
         """Whether a notice that comes with it is taken: it tells something new."""

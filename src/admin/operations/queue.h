@@ -14,10 +14,12 @@ inline constexpr std::size_t kQueueCursorBytesMax = 128;
 inline constexpr std::size_t kPatternBytesMax = 400;  // The longest address (RFC 5321 §4.5.3.1.3) and some asterisks.
 inline constexpr Type kHeldFor = OneOf("quarantine|outgoing|site_script|administrator|moderator|withdrawn|lost_ticket|"
     "failed_archive_copy|failed_copy|unbounceable");
+inline constexpr Type kRecipientRole = OneOf("addressee|list_post|list_rest|list_member|archive|addressed_archive|"
+    "policy_copy|team_sent_copy|forwarded|returned");
 inline constexpr Shape kPause{"Pause", {{Optional(kInteger), {"paused_seconds"}}, {Optional(kText), {"pause_reason"}}}};
 inline constexpr Shape kQueuedRecipient{"QueuedRecipient", {{kText, {"address", "destination", "last_answer"}},
     {OneOf("waiting|claimed|held|delivered|bounced"), {"state"}}, {kInteger, {"attempts"}},
-    {Optional(kHeldFor), {"hold"}, "Why it is held"},
+    {Optional(kHeldFor), {"hold"}, "Why it is held"}, {Optional(kRecipientRole), {"role"}},
     {Optional(kText), {"next_attempt"}}, {Optional(kInteger), {"due_in_seconds"}}}, &kPause};
 inline constexpr Shape kQueueEntry{"QueueEntry", {{kText, {"id", "mail_id", "queued_at", "sender"}},
     {kMailClass, {"class"}}, {kInteger, {"age_seconds", "bytes"}},
@@ -208,8 +210,7 @@ inline constexpr Shape kTracedRecipient{"TracedRecipient", {{kText, {"address"}}
     {Optional(kHeldFor), {"hold"}}, {Optional(kOutcome), {"outcome"}, "The answer as values"},
     {Optional(kBool), {"rejected"}, "A moderator has removed it"},
     {Optional(kText), {"replaced_by"}, "The archive that gets this copy instead"},
-    {Optional(OneOf("addressee|list_post|list_rest|list_member|archive|addressed_archive|policy_copy|"
-     "team_sent_copy|forwarded|returned")), {"role"}},
+    {Optional(kRecipientRole), {"role"}},
     {Optional(kInteger), {"next_in_seconds"}}}, &kPause};
 inline constexpr Shape kAttempt{"Attempt", {{kFate, {"state"}},
     {Optional(kText), {"relay", "tls", "answer", "next_attempt"}}, {Optional(kBool), {"sender_told"}},

@@ -148,7 +148,11 @@ json::object QueuedMailDetails(const QueuedMail& mail, base::WallTime now) {
   out["origin"] = mail::NameOf(mail.envelope.origin);
   if (!mail.envelope.owner.address.empty()) out["owner"] = JsonText(mail.envelope.owner.address);
   json::array recipients;
-  for (const RecipientStatus& recipient : mail.recipients) recipients.push_back(ToJson(recipient, now));
+  for (std::size_t i = 0; i < mail.recipients.size(); ++i) {
+    json::object row = ToJson(mail.recipients[i], now);
+    row["role"] = mail::RulesOf(mail.envelope.recipients[i].role).name;
+    recipients.push_back(std::move(row));
+  }
   out["recipients"] = std::move(recipients);
   return out;
 }
