@@ -37,8 +37,10 @@ Attempt FiledByRules() {
 }
 
 TEST(Attempts, ShowEachReaderWhatSheMayKnow) {
-  const std::string own = R"(2.0.0 delivered {sieve: fileinto "(Work)" \Seen(rule "Boss", main : 3); redirect audit@a.test )";
-  const std::string rest = "; redirect home@far.test (main:9) not sent: forbidden} {filter: lookalike: of  a.test} {calendar: added}";
+  const std::string own = R"x(2.0.0 delivered {sieve: fileinto "(Work)" \Seen (rule "Boss", main:3); )x"
+                          "redirect audit@a.test ";
+  const std::string rest =
+      "; redirect home@far.test (main:9) not sent: forbidden} {filter: lookalike: of  a.test} {calendar: added}";
   EXPECT_EQ(Render(FiledByRules(), Reader::kAdministrator), own + R"x((rule "Watch", site:1))x" + rest);
   EXPECT_EQ(Render(FiledByRules(), Reader::kRecipient), own + "(a script of the site)" + rest);
   EXPECT_EQ(Render(FiledByRules(), Reader::kSender), "2.0.0 delivered");

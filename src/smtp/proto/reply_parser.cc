@@ -25,9 +25,12 @@ std::string ServerReply::Text() const {
     if (!text.empty() && !status.empty() && ReadStatus(words) == status) words.remove_prefix(status.size());
     if (!text.empty()) text += ' ';
     text += words;
-    if (text.size() > 2 * kReplyTextBytesMax) break;
   }
-  return ToOneLine(text);
+  text = ToOneLine(text, std::string::npos);
+  if (text.size() <= kReplyTextBytesMax) return text;
+  constexpr std::size_t kNoteBytesMax = 40;
+  const std::string kept = ToOneLine(text, kReplyTextBytesMax - kNoteBytesMax);
+  return kept + "... (" + std::to_string(text.size() - kept.size()) + " bytes are left out)";
 }
 
 ReplyParser::State ReplyParser::AddLine(std::string_view line) {

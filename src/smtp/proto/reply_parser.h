@@ -12,7 +12,7 @@ namespace smtp {
 // The longest reply line we take, without its line end; RFC 5321 §4.5.3.1.5 says 512, servers do not keep to it.
 inline constexpr std::size_t kReplyLineBytesMax = 2048;
 inline constexpr std::size_t kReplyLinesMax = 100;
-// The longest text that is made of a reply.
+// The longest text that is made of a reply. It says how much of a longer one is left out.
 inline constexpr std::size_t kReplyTextBytesMax = 1000;
 
 struct ServerReply {

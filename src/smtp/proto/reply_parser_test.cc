@@ -83,7 +83,8 @@ TEST(ReplyParser, BoundsTheLinesAndTheText) {
   for (std::size_t i = 0; i < kReplyLinesMax; ++i) ASSERT_EQ(parser.AddLine(line), State::kMore);
   EXPECT_EQ(parser.AddLine("250 end"), State::kMalformed);
   const ServerReply reply = parser.Take();
-  EXPECT_EQ(reply.Text().size(), kReplyTextBytesMax);
+  EXPECT_LE(reply.Text().size(), kReplyTextBytesMax);
+  EXPECT_TRUE(reply.Text().ends_with(" bytes are left out)"));
 }
 
 TEST(ReplyParser, TakesOneReplyAfterTheOther) {
