@@ -260,7 +260,7 @@ TEST_F(ListsTest, APostWaitsForItsReason) {
                                   .fields = fmt::format("Authentication-Results: mx.a.test; {}\r\n", one.results),
                                   .auth_account = one.account};
     const auto reason = WhyHeld(*book_, list_, Members(), {&envelope, one.cls, one.header, !one.account.empty()});
-    EXPECT_EQ(reason ? NameOf(*reason) : "", one.expected) << one.header << one.results << one.account;
+    EXPECT_EQ(reason ? queue::ToString(*reason) : "", one.expected) << one.header << one.results << one.account;
   }
 }
 

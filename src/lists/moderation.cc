@@ -1,13 +1,13 @@
 #include "lists/moderation.h"
 
 #include <algorithm>
-#include <array>
 
 #include "filter/sender/forged_sender.h"
 #include "lists/post_header.h"
 #include "mail/address/author.h"
 #include "mail/ascii.h"
 #include "mail/header/header.h"
+#include "queue/old_answer.h"
 
 namespace lists {
 namespace {
@@ -15,24 +15,6 @@ namespace {
 using Moderation = accounts::MailingList::Moderation;
 using filter::sender::AuthorProof;
 using queue::Cause;
-
-struct HoldWords {
-  Cause cause;
-  std::string_view name;
-  std::string_view text;
-};
-// In an untyped queue entry the text stands for the cause (queue/old_answer.h), so it must not change.
-constexpr std::array kHoldWords{HoldWords{Cause::kModeratedList, "moderated", "the list is moderated"},
-                                HoldWords{Cause::kListLoop, "loop", "it has been through this list before"},
-                                HoldWords{Cause::kAutomaticPost, "automatic", "it is a bounce or an automatic reply"},
-                                HoldWords{Cause::kSpamPost, "spam", "it looks like spam"},
-                                HoldWords{Cause::kUnverifiedAuthor, "unverified", "its author's address may be forged"},
-                                HoldWords{Cause::kNonMember, "non_member", "its author is no member"}};
-
-const HoldWords& WordsOf(Cause cause) {
-  const auto* const words = std::ranges::find(kHoldWords, cause, &HoldWords::cause);
-  return words == kHoldWords.end() ? kHoldWords.front() : *words;
-}
 
 // RFC 3834 §5. What is `auto-generated`, such as an alert, is what many lists are for.
 bool IsAutomaticReply(const Post& post) {
@@ -106,14 +88,11 @@ std::string VerifiedAuthorOf(const Post& post) {
   return author && ProofOf(post) == AuthorProof::kVerified ? author->address.ToString() : "";
 }
 
-std::string_view NameOf(Cause reason) {
-  return WordsOf(reason).name;
-}
-
+// The words are the same in both forms of an attempt.
 queue::RecipientOutcome OutcomeOfWaiting(std::uint32_t recipient, Cause reason) {
   return {.recipient = recipient,
           .outcome = queue::Outcome::kQuarantined,
-          .answer = std::string(kWaitingAnswer).append(WordsOf(reason).text),
+          .answer = queue::WriteOldAnswer({.cause = reason}, queue::RecipientState::kHeld),
           .hold = queue::Hold::kModerator,
           .cause = reason};
 }

@@ -35,14 +35,8 @@ bool IsDoubtful(const Post& post);
 // The address in its From field, if the post is known to come from there or from that domain. Otherwise empty.
 std::string VerifiedAuthorOf(const Post& post);
 
-// As the API names the cause of a waiting post.
-std::string_view NameOf(queue::Cause reason);
-// The answer of a waiting post begins with this.
-inline constexpr std::string_view kWaitingAnswer = "waits for a moderator: ";
 // Makes the list wait for a moderator.
 queue::RecipientOutcome OutcomeOfWaiting(std::uint32_t recipient, queue::Cause reason);
-// What a trace shows in place of the last answer of a rejected post.
-inline constexpr std::string_view kRejectedAnswer = "rejected by a moderator";
 
 inline bool IsApproved(const queue::RecipientStatus& list) {
   return list.last.WasReleasedFrom(queue::Hold::kModerator);

@@ -94,7 +94,7 @@ Answer ListWaitingPosts(const AccountParts* parts, op::ListPosts request) {
                                   {"queued_at", JsonTime(mail.queued_at)},
                                   {"from", console::ReadableField(header, "from")},
                                   {"subject", console::ReadableField(header, "subject")},
-                                  {"reason", lists::NameOf(post->reason)}});
+                                  {"reason", queue::ToString(post->reason)}});
     }
   }
   json::object answer;
