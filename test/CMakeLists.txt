@@ -73,7 +73,7 @@ posthorn_e2e(domains accounts/domains_test.py MODULES accounts/domain accounts/i
 posthorn_e2e(erase accounts/erase_test.py MODULES node/accounts accounts/lifecycle mffs/space replog backup)
 posthorn_e2e(exports accounts/exports_test.py MODULES accounts/import auth app/cli/accounts)
 posthorn_e2e(account_forwarding accounts/forwarding_test.py MODULES sieve/account accounts deliver/local smtp/submission)
-posthorn_e2e(outcomes accounts/outcomes_test.py MODULES queue history deliver/local admin)
+posthorn_e2e(outcomes sieve/outcomes_test.py MODULES queue history deliver/local admin)
 posthorn_e2e(detours access/detours_test.py MODULES admin/api admin/steps admin/trace)
 posthorn_e2e(hidden_data access/hidden_data_test.py MODULES admin/api admin/operations admin/accounts admin/steps history)
 posthorn_e2e(history accounts/history_test.py MODULES history admin/trace accounts/lifecycle deliver/local)

@@ -8,7 +8,6 @@
 namespace queue {
 namespace {
 
-using enum RecipientState;
 using ::testing::ElementsAre;
 using ::testing::EndsWith;
 using ::testing::IsEmpty;
@@ -26,9 +25,9 @@ TEST(OldAnswers, AreShownAndWrittenAsTheyWere) {
            "copy for an archive: gave up after 9 attempts in 120 hours; the last answer: 451 later",
            "not bounced, since its sender is forged: 550 5.1.1 no (mx)",
        }) {
-    const Attempt attempt = ReadOldAnswer(text, {.state = kDelivered});
+    const Attempt attempt = ReadOldAnswer(text, {.state = RecipientState::kDelivered});
     EXPECT_EQ(Render(attempt, Reader::kAdministrator), text);
-    EXPECT_EQ(WriteOldAnswer(attempt, kDelivered), text);
+    EXPECT_EQ(WriteOldAnswer(attempt, RecipientState::kDelivered), text);
     EXPECT_FALSE(Render(attempt, Reader::kSender).contains('{')) << text;
   }
 }
@@ -37,7 +36,7 @@ TEST(OldAnswers, GiveFoldersRulesAndRefusals) {
   const Attempt attempt = ReadOldAnswer(
       R"x(2.0.0 delivered {sieve: fileinto "A b" (rule "News", m:1); redirect a@b.test (m:2) not sent: forbidden; )x"
       "redirect c@d.test (m:3)}",
-      {.state = kDelivered});
+      {.state = RecipientState::kDelivered});
   EXPECT_EQ(attempt.filing, Filing::kByActions);
   EXPECT_EQ(attempt.actions.at(0),
             (Action{.kind = ActionKind::kFileInto, .target = "A b", .rule = "News", .place = "m:1"}));
@@ -76,10 +75,10 @@ TEST(OldAnswers, TellWhyARecipientIsHeld) {
       {kNoTicket, {.was_tried = false}, Hold::kLostTicket},
   };
   for (auto row : rows) {
-    row.recipient.state = kHeld;
+    row.recipient.state = RecipientState::kHeld;
     const Attempt attempt = ReadOldAnswer(row.text, row.recipient);
     EXPECT_EQ(attempt.hold, row.hold) << row.text;
-    EXPECT_EQ(WriteOldAnswer(attempt, kHeld), row.text);
+    EXPECT_EQ(WriteOldAnswer(attempt, RecipientState::kHeld), row.text);
   }
 }
 
@@ -87,7 +86,7 @@ TEST(OldAnswers, KeepAReleaseThroughADeferral) {
   for (const Hold from : {Hold::kSiteScript, Hold::kModerator}) {
     Attempt deferred{.status = "4.3.0", .answer = "4.3.0 " + std::string(300, 'x')};
     deferred.NoteRelease(from);
-    const std::string text = WriteOldAnswer(deferred, kWaiting);
+    const std::string text = WriteOldAnswer(deferred, RecipientState::kWaiting);
     EXPECT_LE(text.size(), 200u);
     EXPECT_EQ(ReadOldAnswer(text, {.was_released = true}).released_from, deferred.released_from) << text;
   }
@@ -95,8 +94,8 @@ TEST(OldAnswers, KeepAReleaseThroughADeferral) {
 
 TEST(OldAnswers, AreCutWhereATypedAttemptIsWhole) {
   const Attempt attempt{.status = "5.1.1", .answer = "550 5.1.1 " + std::string(500, 'x'), .is_remote = true};
-  EXPECT_THAT(WriteAttempt(attempt, kBounced, Form::kOld), EndsWith("x..."));
-  EXPECT_EQ(ReadAttempt(WriteAttempt(attempt, kBounced, Form::kTyped), {}), attempt);
+  EXPECT_THAT(WriteAttempt(attempt, RecipientState::kBounced, Form::kOld), EndsWith("x..."));
+  EXPECT_EQ(ReadAttempt(WriteAttempt(attempt, RecipientState::kBounced, Form::kTyped), {}), attempt);
 }
 
 }  // namespace

@@ -1,8 +1,10 @@
 #include "admin/trace/attempt_json.h"
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 #include <boost/json/array.hpp>
@@ -14,8 +16,6 @@ namespace admin {
 namespace {
 
 namespace json = boost::json;
-using queue::Action;
-using queue::Attempt;
 
 // Members with their default values are left out.
 class MemberWriter {
@@ -69,7 +69,7 @@ class MemberReader {
   const json::object* in_;
 };
 
-void VisitMembers(base::Of<Action> auto& action, const auto& visit) {
+void VisitMembers(base::Of<queue::Action> auto& action, const auto& visit) {
   visit("kind", action.kind);
   visit("target", action.target);
   visit("detail", action.detail);
@@ -80,7 +80,7 @@ void VisitMembers(base::Of<Action> auto& action, const auto& visit) {
   visit("of_site", action.is_of_site);
 }
 
-void VisitMembers(base::Of<Attempt> auto& attempt, const auto& visit) {
+void VisitMembers(base::Of<queue::Attempt> auto& attempt, const auto& visit) {
   visit("status", attempt.status);
   visit("text", attempt.answer);
   visit("remote", attempt.is_remote);
@@ -95,7 +95,7 @@ void VisitMembers(base::Of<Attempt> auto& attempt, const auto& visit) {
 
 }  // namespace
 
-void SetAttempt(const Attempt& attempt, mail::Form form, json::object* row) {
+void SetAttempt(const queue::Attempt& attempt, mail::Form form, json::object* row) {
   row->erase("answer");
   row->erase("outcome");
   const MemberWriter write_to_row(row);
@@ -104,15 +104,15 @@ void SetAttempt(const Attempt& attempt, mail::Form form, json::object* row) {
   json::object outcome;
   VisitMembers(attempt, MemberWriter(&outcome));
   json::array actions;
-  for (const Action& action : attempt.actions)
+  for (const queue::Action& action : attempt.actions)
     VisitMembers(action, MemberWriter(&actions.emplace_back(json::object()).as_object()));
   if (!actions.empty()) outcome["actions"] = std::move(actions);
   (*row)["outcome"] = std::move(outcome);
 }
 
-Attempt AttemptIn(const json::object& row) {
+queue::Attempt AttemptIn(const json::object& row) {
   const json::value* const outcome = row.if_contains("outcome");
-  Attempt attempt;
+  queue::Attempt attempt;
   if (outcome != nullptr && outcome->is_object()) {
     VisitMembers(attempt, MemberReader(&outcome->get_object()));
     for (const json::value& action : ListIn(outcome->get_object(), "actions"))
