@@ -133,11 +133,13 @@ class CommandsTest : public testing::Test {
   bool LogsIn(std::string address, std::string password) {
     return Run(authenticator_->Verify(std::move(address), std::move(password), {.ip = "127.0.0.1"})).has_value();
   }
+  // A last recipient vault@x.test is an archive.
   std::string Enqueue(std::vector<std::string> recipients, mail::Class cls = mail::Class::kNormal) {
     mail::Envelope envelope{
         .id = "m1", .sender = "s\xff@example.org", .client_ip = "192.0.2.1", .received = clock_.WallNow()};
     envelope.cls = cls;
     for (std::string& recipient : recipients) envelope.recipients.push_back({.address = std::move(recipient)});
+    if (envelope.recipients.back().address == "vault@x.test") envelope.recipients.back().role = mail::Role::kArchive;
     return Must(Run(queue::EnqueueText(&*queue_, std::move(envelope), "Subject: hi\r\n\r\nhello\r\n"))).ToString();
   }
 
@@ -406,7 +408,7 @@ TEST_F(CommandsTest, TheQueueIsCountedByDestination) {
   ASSERT_EQ(senders.at("groups").as_array().size(), 1u);
   EXPECT_EQ(senders.at("groups").at(0).at("mails").to_number<int>(), 1);
   EXPECT_EQ(Fail({{"command", "queue.tally"}, {"by", "colour"}}),
-            "invalid: the queue is counted by destination, sender or class");
+            "invalid: the queue is counted by destination, sender, class or hold");
 }
 
 TEST_F(CommandsTest, AReleaseTakesQuarantinedMailOnlyByItsIdOrClass) {
@@ -426,6 +428,42 @@ TEST_F(CommandsTest, AReleaseTakesQuarantinedMailOnlyByItsIdOrClass) {
   EXPECT_EQ(held(), 1);
   Do({{"command", "queue.release"}, {"class", "held"}});
   EXPECT_EQ(held(), 0);
+}
+
+TEST_F(CommandsTest, TheReasonOfAHoldIsShownCountedAndSelected) {
+  const std::string failed = Enqueue({"a@x.test", "b@x.test"});
+  const queue::Claim claim = Run(queue_->NextClaim(queue::Lane::kRemote));
+  std::vector<queue::RecipientOutcome> outcomes{{.recipient = 0, .outcome = queue::Outcome::kRejected}};
+  ASSERT_TRUE(Run(queue_->Record(claim, std::move(outcomes))));
+  Enqueue({"c@x.test"}, mail::Class::kHeld);
+  Do({{"command", "queue.hold"}, {"all", true}});
+  const auto holds = [&] { return Do({{"command", "queue.show"}, {"id", failed}}).at("holds"); };
+  EXPECT_EQ(holds(), json::value(json::array{"unbounceable", "administrator"}));
+  EXPECT_EQ(Do({{"command", "queue.tally"}, {"by", "hold"}}).at("group_count"), 3);
+  const json::object quarantine = Do({{"command", "queue.list"}, {"hold", "quarantine"}});
+  ASSERT_EQ(quarantine.at("mails").as_array().size(), 1u);
+  EXPECT_EQ(quarantine.at("mails").at(0).at("first_recipients").at(0).at("hold"), "quarantine");
+
+  EXPECT_EQ(Do({{"command", "queue.release"}, {"hold", "administrator"}}).at("changed"), 1);
+  EXPECT_EQ(holds(), json::value(json::array{"unbounceable"}));
+  EXPECT_EQ(queue_->CountHeld(queue::Hold::kFilter), 1u);
+  EXPECT_EQ(Do({{"command", "queue.remove"}, {"hold", "unbounceable"}}).at("left"), 1);
+  Do({{"command", "queue.release"}, {"hold", "quarantine"}});
+  EXPECT_EQ(queue_->CountHeld(queue::Hold::kFilter), 0u);
+}
+
+TEST_F(CommandsTest, ARemovalKeepsAnArchivesCopyUnlessItIsToldOtherwise) {
+  const std::string id = Enqueue({"a@x.test", "vault@x.test"});
+  Enqueue({"a@x.test", "vault@x.test"}, mail::Class::kHeld);
+  const json::object removed = Do({{"command", "queue.remove"}, {"recipient", "a@x.test"}});
+  EXPECT_EQ(removed.at("changed"), 2);
+  EXPECT_EQ(removed.at("kept_for_archive"), 2);
+  EXPECT_EQ(Do({{"command", "queue.remove"}, {"all", true}, {"whole_mail", true}}).at("changed"), 0);
+  EXPECT_THAT(Fail({{"command", "queue.remove"}, {"id", id}}), testing::HasSubstr("--archive-copies"));
+  EXPECT_EQ(queue_->Status().recipients_waiting, 2u);
+  Do({{"command", "queue.remove"}, {"id", id}, {"archive_copies", true}});
+  EXPECT_EQ(Do({{"command", "queue.remove"}, {"all", true}, {"archive_copies", true}}).at("changed"), 1);
+  EXPECT_EQ(queue_->Status().mails, 0u);
 }
 
 TEST_F(CommandsTest, ManyMailsAreChangedInStepsAndCounted) {

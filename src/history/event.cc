@@ -161,6 +161,7 @@ void Encode(const Control& control, base::Encoder& out) {
   if (control.operation == queue::Operation::kJudge) out.Text(control.verdict);
   if (control.operation != queue::Operation::kReplaceArchive) return;
   out.Text(control.archive);
+  out.Varint(control.copies.size());
   for (const std::uint32_t copy : control.copies) out.Varint(copy);
 }
 
@@ -172,7 +173,8 @@ bool Read(base::Decoder& in, Control* control, bool is_judgement) {
   if (is_judgement) control->verdict = in.Text();
   if (!is_judgement && control->operation == queue::Operation::kReplaceArchive) {
     control->archive = in.Text();
-    while (in.ok() && in.remaining() > 0) control->copies.push_back(static_cast<std::uint32_t>(in.Varint()));
+    for (std::uint64_t left = in.Varint(); left > 0 && in.ok(); --left)
+      control->copies.push_back(static_cast<std::uint32_t>(in.Varint()));
     return in.AtEnd() && mail::IsClass(cls);
   }
   const bool is_known =

@@ -63,6 +63,10 @@ std::vector<Event> Samples() {
                  .cls = mail::Class::kSuspect,
                  .verdict = "suspect; score 7.5; no_date 7.5"}),
       at(Control{.mail = replog::Index(5), .operation = queue::Operation::kJudge}),
+      at(Control{.mail = replog::Index(5),
+                 .operation = queue::Operation::kReplaceArchive,
+                 .copies = {2, 300},
+                 .archive = "vault@x.test"}),
       at(Arrival{.sender = "a@x.test", .recipients = {{"b@example.test", {}}}, .removal = "removed from Trash"}),
       at(Move{.mail_id = "0123456789abcdef", .reason = "a trap", .accounts = {"a@example.test", "b@example.test"}})};
 }

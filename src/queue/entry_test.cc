@@ -89,8 +89,18 @@ TEST(QueueEntries, AreReadBackAndCutsFail) {
   EXPECT_EQ(control_read->cls, mail::Class::kBulk);
   ExpectEveryCutFails<ControlEntry>(control.Encode());
 
+  const ControlEntry replacement{.mail = replog::Index(5),
+                                 .operation = Operation::kReplaceArchive,
+                                 .now = kNow,
+                                 .recipients = {2, 300},
+                                 .archive = "vault@x.test"};
+  const ControlEntry replacement_read = ControlEntry::Decode(replacement.Encode()).value();
+  EXPECT_EQ(replacement_read.recipients, replacement.recipients);
+  EXPECT_EQ(replacement_read.archive, replacement.archive);
+  ExpectEveryCutFails<ControlEntry>(replacement.Encode());
+
   std::string other = control.Encode();
-  other[0] = 4;
+  other[0] = 5;
   EXPECT_EQ(ControlEntry::Decode(other).error().code(), base::Errc::kUnsupported);
 }
 

@@ -22,6 +22,7 @@ QueuedMail SomeMail() {
   mail.recipients = {{.address = "a@x.test", .state = RecipientState::kWaiting, .destination = "x.test"},
                      {.address = "B@y.test", .state = RecipientState::kHeld, .destination = "smtp:smarthost.test:25"},
                      {.address = "c@z.test", .state = RecipientState::kDelivered, .destination = "z.test"}};
+  mail.recipients[1].last.hold = queue::Hold::kFilter;
   return mail;
 }
 
@@ -91,8 +92,11 @@ TEST(QueueSelection, CriteriaMustAllHold) {
       {{.recipient = "a@x.test", .state = State::kHeld}, false, false},
       {{.recipient = "b@y.test", .destination = "smarthost.test*", .state = State::kHeld}, true, false},
       {{.cls = mail::Class::kBulk}, true, true},
-      {{.cls = mail::Class::kNormal}, false, true},
-      {{.sender = "@example.test", .cls = mail::Class::kNormal}, false, true},
+      {{.cls = mail::Class::kNormal}, false, false},
+      {{.sender = "@example.test", .cls = mail::Class::kNormal}, false, false},
+      {{.hold = queue::Hold::kFilter}, true, false},
+      {{.hold = queue::Hold::kAdministrator}, false, false},
+      {{.cls = mail::Class::kHeld}, true, false},  // B@y.test alone is in quarantine.
       {{.older_than = seconds(599)}, true, true},
       {{.older_than = seconds(600)}, false, true},
       {{.newer_than = seconds(601)}, true, true},

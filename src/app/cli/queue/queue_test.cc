@@ -35,7 +35,7 @@ constexpr const char* kTwoRecipients = R"({
   "waiting":2,"held":1,"claimed":0,"delivered":1,"last_answer":"450 4.2.0 later",
   "first_recipients":[
     {"address":"a@x.test","state":"waiting","attempts":3,"due_in_seconds":720,"last_answer":"450 4.2.0 later"},
-    {"address":"b\u001b[2J@y.test","state":"held","attempts":1,"last_answer":"550 no such user"}]})";
+    {"address":"b\u001b[2J@y.test","state":"held","hold":"unbounceable","attempts":1,"last_answer":"550 no such user"}]})";
 
 class QueueCommandsTest : public admin::ControlServerFixture {
  protected:
@@ -128,7 +128,7 @@ TEST_F(QueueCommandsTest, ListsEachMailWithItsRecipients) {
   const std::string mail =
       "80000000-7        2 h    4.0 KiB  normal    <>\n"
       "    waiting   a@x.test  tried 3 times, again in 12 min: 450 4.2.0 later\n"
-      "    held      b?[2J@y.test  tried once: 550 no such user\n"
+      "    held      b?[2J@y.test  unbounceable, tried once: 550 no such user\n"
       "    of 4 recipients: 2 waiting, 1 held, 1 delivered\n";
   const Ran ran = RunPosthorn({"queue", "list"});
   EXPECT_EQ(ran.exit_code, 0) << ran.err;
