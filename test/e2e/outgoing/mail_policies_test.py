@@ -258,7 +258,7 @@ class SentCopyTest(MailPoliciesCase):
         with Writer(self.node, self.https_port, CAROL) as carol:
             carol.send("by JMAP", ALICE)
         self.await_subjects(DAVE, "out", "named", "as her", "by JMAP")
-        self.assertRegex(self.posthorn("trace", "--subject", "as her"), "Copy of sent mail")
+        self.assertIn("(copy of sent mail)", self.posthorn("trace", "--subject", "as her"))
 
         self.posthorn("user", "rename", DAVE, BOSS)
         self.posthorn("alias", "remove", DAVE)
@@ -357,7 +357,7 @@ class SentCopyGuardsTest(MailPoliciesCase):
         self.set(CAROL, "--sent-copy", DAVE)
         self.assertEqual(self.submit("sent", CAROL, ALICE), 250)
         self.await_subjects(DAVE, "sent")
-        self.assertIn("Copy of sent mail", self.posthorn("trace", "--subject", "sent"))
+        self.assertIn("(copy of sent mail)", self.posthorn("trace", "--subject", "sent"))
         self.posthorn("domain", "set", "example.test", "--archive", DAVE)
         self.assertEqual(self.submit("archived", CAROL, ALICE), 250)
         self.assertEqual((self.gone_outside(), self.subjects_of(DAVE)), ([], ["sent", "archived"]))
@@ -379,7 +379,7 @@ class SentCopyGuardsTest(MailPoliciesCase):
         self.set(CAROL, "--sent-copy", DAVE)
         self.assertEqual([self.write("redirected", BOB, CAROL), self.write("no", ALICE, CAROL)], [250] * 2)
         self.assertEqual((self.gone_outside(), sorted(self.subjects_of(DAVE))), ([PAT] * 2, ["away", "notified", "redirected"]))
-        self.assertIn("Copy of sent mail", self.posthorn("trace", "--subject", "notified"))
+        self.assertIn("(copy of sent mail)", self.posthorn("trace", "--subject", "notified"))
         self.assertEqual([b"A secret" in mail.as_bytes() for mail in self.mails(ALICE).values()], [False])
 
     def test_the_receiver_passes_no_copy_on_and_causes_no_bounce(self) -> None:

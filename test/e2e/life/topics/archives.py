@@ -26,6 +26,9 @@ def archive_across_a_kill(site: Site, domain: str, mails: list[str], victim: int
         rows = site.rows("queue.list", "mails", recipient=archive, state="held", subjects=True)
         if {row.get("subject") for row in rows} != {mails[0]}:
             raise NotYet(f"{archive} has the held copies {rows}, and should have {mails[0]}")
+        shown = site.command("queue.show", id=rows[0]["id"])["recipients"]
+        compare(site, f"the roles of {mails[0]}", [(mails[0], row["role"]) for row in shown if row["address"] == archive],
+                [(mails[0], "archive")])
     clerk, archive = f"clerk@{domain}", f"archive@{domain}"
     site.command("domain.add", domain=domain)
     for address in (clerk, archive):
