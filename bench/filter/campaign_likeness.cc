@@ -52,7 +52,7 @@ std::vector<Sketched> ReadFolder(const fs::path& folder) {
     std::ifstream file(entry.path(), std::ios::binary);
     const std::string message(std::istreambuf_iterator<char>(file), {});
     const learn::MailText text = learn::ReadMail(message);
-    const learn::Sketch raw = learn::SketchOf(learn::FindFeatures(text, {}, kSeed).all.Of(learn::kTextWords));
+    const learn::Sketch raw = learn::SketchOf(learn::FindFeatures(text, kSeed).all.Of(learn::kTextWords));
     std::string subject = mail::LowerAscii(mail::DecodeHeaderText(mail::FindHeader(message, "Subject").value_or("")));
     std::erase_if(subject, [](char c) { return !learn::IsLetter(c) && !mail::IsHighByte(c); });
     mails.push_back({entry.path(), std::move(subject), KindOf(text.text), {learn::SketchOfMail(text, kSeed), raw}});

@@ -74,14 +74,14 @@ Task<void> Sweeper::Sweep(filter::RecentCopies::Number number) {
   const std::optional<filter::RecentCopy> copy = world_.copies->Get(number);
   if (!copy) co_return;
   const filter::learn::Echo echo = world_.classifier->ReportsOn(copy->sketch, {});
-  // The sender may have become trusted since the mail came.
-  if (echo.Spam() < filter::learn::Echo::kSure || world_.senders->Trusts(copy->senders, copy->accounts)) co_return;
+  if (echo.Spam() < filter::learn::Echo::kSure) co_return;
   history::Move move{.mail_id = copy->mail_id, .reason = std::string(filter::Describe(echo.reporter()))};
   const bool may_be_under_way = world_.clock->WallNow() < copy->received + kDeliveryTakesMax;
   std::vector<std::string> left;
   for (const std::string& account : copy->accounts) {
     const bool is_wanted = world_.classifier->ReportsOn(copy->sketch, world_.senders->names().Of(account)).own == false;
-    if (is_wanted) continue;
+    // The sender may have become trusted since the mail came.
+    if (is_wanted || world_.senders->Trusts(copy->senders, account)) continue;
     const Result<Outcome> outcome = co_await MoveIfUnread(&*copy, account);
     if (!outcome || (*outcome == Outcome::kNotFound && may_be_under_way)) left.push_back(account);
     if (!outcome || *outcome != Outcome::kMoved) continue;

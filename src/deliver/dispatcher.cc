@@ -9,6 +9,7 @@
 
 #include "async/deadline.h"
 #include "base/log.h"
+#include "deliver/copy_delivery.h"
 #include "gateway/sharing.h"
 
 namespace deliver {
@@ -168,7 +169,7 @@ async::Task<void> Dispatcher::Serve(queue::Claim claim) {
   if (outcomes.empty() && held.claim().is_paused) outcomes = PutOff(held.claim());
   std::exception_ptr unwound;
   try {
-    if (outcomes.empty()) co_await courier_->Deliver(held.claim(), &outcomes);
+    if (outcomes.empty()) co_await Deliver(held.claim(), &outcomes);
   } catch (const boost::system::system_error&) {
     unwound = std::current_exception();
   }
@@ -198,6 +199,11 @@ async::Task<bool> Dispatcher::KeepCopies(const queue::Claim* claim) const {
   if (!kept)
     base::LogWarning("hold_copy_delayed", {{"queue_id", claim->id.ToString()}, {"reason", kept.error().message()}});
   co_return kept.has_value();
+}
+
+async::Task<void> Dispatcher::Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) {
+  if (late_judge_ == nullptr) return courier_->Deliver(std::move(claim), outcomes);
+  return DeliverByVerdict(late_judge_->judging(), courier_, std::move(claim), outcomes);
 }
 
 std::vector<queue::RecipientOutcome> Dispatcher::HoldWithdrawn(const queue::Claim& claim) const {

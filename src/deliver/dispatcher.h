@@ -82,6 +82,7 @@ class Dispatcher {
   async::Task<void> AwaitIdle();
   // Has the claim delivered and recorded.
   async::Task<void> Serve(queue::Claim claim);
+  async::Task<void> Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes);
   // False: the mail must wait. `claim` outlives the task.
   async::Task<bool> KeepCopies(const queue::Claim* claim) const;
   std::vector<queue::RecipientOutcome> HoldWithdrawn(const queue::Claim& claim) const;

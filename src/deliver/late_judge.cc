@@ -65,7 +65,8 @@ async::Task<base::Result<>> LateJudge::Judge(queue::QueueId id, bool goes_unread
     co_return co_await judging_.queue->Judge(id, mail::Class::kNormal, mail->envelope.fields);
   }
   filter::LogVerdict(mail->envelope.id, (*judgement)->verdict);
-  co_return co_await judging_.queue->Judge(id, (*judgement)->verdict.cls, std::move((*judgement)->fields));
+  co_return co_await judging_.queue->Judge(id, (*judgement)->cls(),
+                                           FieldsOfJudged(judging_, mail->envelope, **judgement));
 }
 
 }  // namespace deliver

@@ -27,6 +27,8 @@ class LateJudge {
   LateJudge(async::Executor executor, QueuedJudging judging)
       : judging_(std::move(judging)), tasks_(std::move(executor), "late judge") {}
 
+  const QueuedJudging* judging() const { return &judging_; }
+
   // Ends the claim.
   void Take(const queue::Claim& claim);
   // After the dispatchers', before the judge's.

@@ -31,6 +31,20 @@ struct QueuedJudging {
 async::Task<base::Result<std::optional<filter::Judgement>>> JudgeQueued(const QueuedJudging* judging,
                                                                         const queue::QueuedMail* mail);
 
+// Returns the fields that the mail has in the queue once it has this judgement.
+std::string FieldsOfJudged(const QueuedJudging& judging, const mail::Envelope& envelope,
+                           const filter::Judgement& judgement);
+
+// Judges a mail that has its evidence for accounts that were not known when it arrived. No step runs again, and the
+// DNS is not asked. The result has no groups if the filter is off. Errors: those of reading the mail.
+async::Task<base::Result<mail::CopyVerdicts>> JudgeFurtherAccounts(const QueuedJudging* judging,
+                                                                   const queue::Claim* claim,
+                                                                   std::vector<std::string> accounts,
+                                                                   std::string evidence);
+
+// Returns the account whose own verdict the recipient's copy has, or an empty string if it has the common one.
+std::string AccountToJudge(const QueuedJudging& judging, const mail::Recipient& recipient);
+
 // The bytes that a server of ours has put before a mail when it took it: its trace fields.
 std::size_t OwnTraceBytes(std::string_view header, std::string_view mail_id);
 

@@ -1,7 +1,6 @@
 #include "filter/filter.h"
 
 #include <algorithm>
-#include <cmath>
 #include <iterator>
 #include <optional>
 #include <utility>
@@ -14,8 +13,9 @@
 #include "base/check.h"
 #include "filter/attachments/attached_links.h"
 #include "filter/client_address.h"
+#include "filter/copy_verdict.h"
+#include "filter/evidence.h"
 #include "filter/external/reasons.h"
-#include "filter/floor.h"
 #include "filter/inquiry.h"
 #include "filter/recipient_judge.h"
 #include "filter/reputation/campaign_copies.h"
@@ -23,9 +23,7 @@
 #include "filter/reputation/trusted_relay.h"
 #include "filter/sender/authentication_results.h"
 #include "filter/sender/received_from.h"
-#include "filter/steps/learn_step.h"
 #include "filter/steps/reverse_dns.h"
-#include "filter/steps/signals_step.h"
 #include "mail/address/spam_trap.h"
 #include "mail/header/verdict_fields.h"
 
@@ -48,7 +46,8 @@ Mail MailOf(const Arrival& arrival, base::WallTime now) {
           .recipients = {arrival.recipients.begin(), arrival.recipients.end()},
           .accounts = UsersOf(arrival),
           .is_for_spam_trap = std::ranges::count(arrival.accounts, mail::kSpamTrapAccount) > 0,
-          .received = arrival.is_queued ? arrival.received : now};
+          .received = arrival.is_queued ? arrival.received : now,
+          .has_evidence = !arrival.evidence.empty()};
 }
 
 // Authentication-Results, with what was asked and answered; empty: nothing was.
@@ -68,18 +67,25 @@ bool IsInFront(const Rules& rules, std::string_view ip) {
   return rules.is_in_front && rules.is_in_front(std::string(ip));
 }
 
-// Before the steps have run, only a user who has logged in is trusted. Users shall not wait for a decoder.
+// Users shall not wait for a decoder.
 bool IsDecoded(const Rules& rules, const Mail& mail) {
-  return rules.decoders != nullptr && !mail.known.is_sender_trusted;
+  return rules.decoders != nullptr && !mail.known.is_of_user && !mail.has_evidence;
 }
 
-bool IsSpam(mail::Class cls) {
-  return cls == mail::Class::kSuspect || cls == mail::Class::kHeld;
+// Whether the mail also goes to a spam trap or to a mailbox elsewhere, or has no recipient at all.
+bool HasReadersWithoutAccount(const Arrival& arrival) {
+  return arrival.accounts.empty() || std::ranges::any_of(arrival.accounts, [](std::string_view account) {
+           return account.empty() || account == mail::kSpamTrapAccount;
+         });
 }
 
-// Points have one decimal wherever they are shown, and there they add up to the score.
-double ToTenths(double points) {
-  return std::round(points * 10) / 10 + 0.0;  // Not -0.
+void AddToGroup(const std::string& account, mail::Verdict verdict, mail::CopyVerdicts* copies) {
+  auto group = std::ranges::find(copies->groups, verdict, &mail::CopyVerdicts::Group::verdict);
+  if (group == copies->groups.end()) {
+    std::string fields = mail::MakeVerdictFields(verdict, copies->spam_from);
+    group = copies->groups.insert(group, {.verdict = std::move(verdict), .fields = std::move(fields)});
+  }
+  group->accounts.push_back(account);
 }
 
 class RunningInspection final : public Inspection {
@@ -92,9 +98,8 @@ class RunningInspection final : public Inspection {
         world_(world),
         guests_(std::move(guests)),
         id_(arrival.id),
-        is_of_user_(!arrival.account.empty()),
+        has_other_readers_(HasReadersWithoutAccount(arrival)),
         is_queued_(arrival.is_queued),
-        is_trial_(arrival.is_trial),
         is_judged_anew_(arrival.is_trial || (is_queued_ && arrival.cls != mail::Class::kUnjudged)),
         is_put_off_(arrival.cls == mail::Class::kUnjudged && !is_queued_) {
     awaits_client_ = IsInFront(*rules_, inquiry_->mail().client_ip);
@@ -119,15 +124,23 @@ class RunningInspection final : public Inspection {
     if (mail.signatures) digesting_ += TimeOf([&] { mail.signatures->Body(bytes); });
   }
 
+  // Before the first byte, for a mail that has been judged for other accounts.
+  void UseEvidence(Evidence evidence) {
+    evidence_ = std::move(evidence);
+    inquiry_->mail().known.senders = evidence_.sender;
+    inquiry_->mail().known.content = evidence_.content;
+  }
+
   void ReadFrom(guests::MailBytes* bytes) override { bytes_ = bytes; }
 
   async::Task<Judgement> End() override {
     if (inquiry_->mail().header_bytes == 0) EndInHeader();
     if (!is_put_off_) Observe(kTextStep, reading_ + TimeOf([this] { inquiry_->mail().EndReading(); }));
+    if (inquiry_->mail().has_evidence) ForgetFieldsOfOurList();
     Observe(kDigestStep, digesting_);
     if (!is_put_off_ && world_->senders != nullptr && world_->senders->MayLackCorrespondents())
       co_await RecallCorrespondents();
-    if (!is_put_off_ && HasAttachments(inquiry_->mail())) co_await ReadAttachments();
+    if (!is_put_off_ && !inquiry_->mail().has_evidence && HasAttachments(inquiry_->mail())) co_await ReadAttachments();
     if (!is_put_off_ && world_->recipients != nullptr)
       recipients_ = co_await world_->recipients->Load(inquiry_->mail().accounts);
     guests::Report report;
@@ -139,16 +152,17 @@ class RunningInspection final : public Inspection {
     if (report.is_deferred)
       co_return Judgement{.verdict = {}, .refusal = std::move(report.refusal), .is_deferred = true};
     Judgement judgement{.refusal = std::move(report.refusal), .changes = std::move(report.changes)};
-    Mail& judged = inquiry_->mail();
-    if (judged.is_for_spam_trap && !is_put_off_) AddSpamTrap(judged, &judged.known);
-    WithdrawSignalsBySender(&judged);
-    judgement.verdict = AddUp(std::move(judged.known.reasons), std::move(report.reasons));
-    RaiseCampaignPoints(judged.known, rules_->suspect_from, &judgement.verdict);
     if (is_put_off_ && !report.holds) {
-      PutOff(&judgement);
-    } else {
-      Conclude(report.holds, &judgement);
+      PutOff(std::move(report.reasons), &judgement);
+      co_return judgement;
     }
+    if (!inquiry_->mail().has_evidence) {
+      evidence_ = TakeEvidence(&inquiry_->mail());
+      evidence_.of_guests = std::move(report.reasons);
+      evidence_.is_held_by_guest = report.holds;
+      evidence_.is_for_spam_trap = evidence_.is_for_spam_trap && !is_put_off_;
+    }
+    Conclude(&judgement);
     co_return judgement;
   }
 
@@ -159,9 +173,18 @@ class RunningInspection final : public Inspection {
     work();
     return world_->clock->SteadyNow() - began;
   }
+  // A member's training is to weigh the same words as if the message had come alone.
+  void ForgetFieldsOfOurList() {
+    std::erase_if(inquiry_->mail().parsed.fields, [this](const mail::HeaderField& field) {
+      const bool is_of_lists = field.name.starts_with("List-") || field.name == "Precedence";
+      return field.name == "X-Loop" || (is_of_lists && !evidence_.is_bulk);
+    });
+  }
   async::Task<void> RecallCorrespondents() const {
     const Mail& mail = inquiry_->mail();
-    return world_->senders->RecallCorrespondents(mail.accounts, {AuthorOf(mail).address, ListAddressIn(mail.header())});
+    std::vector<std::string> addresses{AuthorOf(mail).address, ListAddressIn(mail.header())};
+    for (const Relay& relay : evidence_.sender.relays) addresses.push_back(relay.address);
+    return world_->senders->RecallCorrespondents(mail.accounts, std::move(addresses));
   }
   async::Task<void> ReadAttachments() {
     std::optional<mail::Reason> unread = co_await AddAttachedLinks(&inquiry_->mail(), DecodingOfMail());
@@ -209,111 +232,138 @@ class RunningInspection final : public Inspection {
     if (mail.signatures) mail.signatures->Header(mail.header());
     if (awaits_client_) FindClient();
   }
-  static mail::Verdict AddUp(std::vector<mail::Reason> ours, std::vector<mail::Reason> of_guests) {
-    mail::Verdict verdict{.reasons = std::move(ours)};
-    std::ranges::move(of_guests, std::back_inserter(verdict.reasons));
-    for (mail::Reason& reason : verdict.reasons) {
-      reason.weight = ToTenths(reason.weight);
-      verdict.score += reason.weight;
-    }
-    verdict.score = ToTenths(verdict.score);
-    return verdict;
-  }
   // What others have found is kept for the verdict to come.
-  void PutOff(Judgement* judgement) const {
+  void PutOff(std::vector<mail::Reason> of_guests, Judgement* judgement) const {
     mail::Verdict& verdict = judgement->verdict;
+    verdict = AddUp(std::move(of_guests));
     verdict.cls = mail::Class::kUnjudged;
     if (!verdict.reasons.empty()) judgement->fields = mail::MakeVerdictFields(verdict, rules_->suspect_from);
     if (world_->metrics.put_off != nullptr) world_->metrics.put_off->Add();
   }
-  void Conclude(bool is_held, Judgement* judgement) const {
+  void Conclude(Judgement* judgement) {
     const Mail& mail = inquiry_->mail();
-    mail::Verdict& verdict = judgement->verdict;
-    guests::EnforceSpamMark(rules_->suspect_from, &verdict);
-    std::string refusal = RefusalOf(mail.known);
-    // Who is in the queue can be refused by nobody any more.
-    const bool is_refused_too_late = is_queued_ && !refusal.empty();
-    verdict.cls = is_held || is_refused_too_late ? mail::Class::kHeld : ClassOf(verdict, mail.known);
+    std::string refusal = is_queued_ ? std::string() : RefusalOfAll();
+    const Thresholds thresholds{rules_->suspect_from, rules_->held_from, rules_->enforces_dmarc, !refusal.empty()};
+    if (!refusal.empty()) judgement->refusal = std::move(refusal);
+    CopyVerdict common = JudgeCopy(evidence_, KnowledgeOf(0), thresholds);
     // Nobody would release it, and the traps' account is a quarantine itself.
     const bool is_for_traps_only =
         mail.is_for_spam_trap && mail.recipients.size() == 1 && judgement->changes.added.empty();
-    if (is_for_traps_only && verdict.cls == mail::Class::kHeld) verdict.cls = mail::Class::kSuspect;
-    if (!is_queued_ && !refusal.empty()) judgement->refusal = std::move(refusal);
-    // Reputation counts for all users, so what one of them knows must not worsen it. It only withholds a good one.
-    // The same holds for a floor, because an honest forwarder also passes on mail that fails DMARC.
-    const bool is_spam_for_all = IsSpam(verdict.cls);
-    if (is_spam_for_all) LearnReputation(verdict);
-    const std::vector<Floor> floors = is_of_user_ ? std::vector<Floor>() : FloorsOf(mail);
-    for (const Floor& floor : floors) RaiseToFloor(floor, rules_->suspect_from, &verdict);
-    const RecipientJudge::Outcome personal = JudgeForRecipients(*judgement, &verdict);
-    if (!is_spam_for_all && floors.empty() && !personal.has_impersonation) LearnReputation(verdict);
-    judgement->fields = SenderFields(mail, rules_->server) + mail::MakeVerdictFields(verdict, rules_->suspect_from) +
-                        personal.personal_fields;
-    judgement->checks = {.spf = mail.known.spf, .dmarc = mail.known.dmarc};
-    if (mail.known.signatures) judgement->checks.dkim = mail.known.signatures->dkim;
-    if (!judgement->changes.removed.empty()) judgement->fields_if_left = FieldsIfLeft(verdict);
+    if (is_for_traps_only && common.verdict.cls == mail::Class::kHeld) common.verdict.cls = mail::Class::kSuspect;
+    std::vector<CopyVerdict> of_accounts = JudgeForAccounts(thresholds, judgement->refusal.empty());
+    if (!is_judged_anew_) LearnReputation(common, of_accounts, thresholds);
+    if (Learns() && judgement->refusal.empty()) RememberCopies(of_accounts);
+
+    mail::CopyVerdicts& copies = judgement->copies;
+    copies = {.common = std::move(common.verdict), .spam_from = rules_->suspect_from};
+    for (std::size_t i = 0; i < of_accounts.size(); ++i)
+      AddToGroup(mail.accounts[i], std::move(of_accounts[i].verdict), &copies);
+    Summarize(judgement);
+    if (!mail.known.is_of_user) copies.evidence = EncodeEvidence(std::move(evidence_));
     if (is_judged_anew_) return;
-    if (judgement->refusal.empty()) RememberCopy(mail, verdict);
-    const auto counter = world_->metrics.mails.find(verdict.cls);
+    const auto counter = world_->metrics.mails.find(judgement->cls());
     if (counter != world_->metrics.mails.end()) counter->second->Add();
-    if (world_->on_verdict) world_->on_verdict(mail.accounts, verdict);
+    if (world_->on_verdict) world_->on_verdict(mail.accounts, judgement->verdict);
     CountForAuthor(mail, *judgement);
   }
-  void LearnReputation(const mail::Verdict& verdict) const {
-    if (is_judged_anew_ || world_->senders == nullptr) return;
+  // Reader 0 is a stranger, and the accounts follow.
+  Knowledge KnowledgeOf(std::size_t reader) const {
+    const Mail& mail = inquiry_->mail();
+    Knowledge knowledge;
+    if (reader > 0) knowledge.account = mail.accounts[reader - 1];
+    if (!mail.known.acquaintances.empty()) knowledge.sender = mail.known.acquaintances[reader];
+    if (!mail.known.opinions.empty()) knowledge.opinion = mail.known.opinions[reader];
+    return knowledge;
+  }
+  // A reply is for all recipients, so one who takes the mail prevents it.
+  std::string RefusalOfAll() const {
+    std::string refusal;
+    for (std::size_t reader = has_other_readers_ ? 0 : 1; reader <= inquiry_->mail().accounts.size(); ++reader) {
+      refusal = RefusalOf(evidence_, KnowledgeOf(reader).sender, rules_->enforces_dmarc);
+      if (refusal.empty()) break;
+    }
+    return refusal;
+  }
+  // Whether the copies count for floods, contacts and campaigns.
+  bool Learns() const { return !is_judged_anew_ || inquiry_->mail().has_evidence; }
+  std::vector<CopyVerdict> JudgeForAccounts(const Thresholds& thresholds, bool is_taken) const {
+    const Mail& mail = inquiry_->mail();
+    std::vector<CopyVerdict> copies;
+    copies.reserve(mail.accounts.size());
+    const auto decide = [&](std::size_t index, std::optional<Impersonation> impersonation, bool is_flooded) {
+      Knowledge knowledge = KnowledgeOf(index + 1);
+      knowledge.impersonation = std::move(impersonation);
+      knowledge.is_flooded = is_flooded;
+      return mail::IsSpamClass(copies.emplace_back(JudgeCopy(evidence_, knowledge, thresholds)).verdict.cls);
+    };
+    if (is_taken && !recipients_.empty()) {
+      world_->recipients->Examine(mail, evidence_, recipients_, Learns(), std::ref(decide));
+    } else {
+      for (std::size_t i = 0; i < mail.accounts.size(); ++i) decide(i, std::nullopt, false);
+    }
+    return copies;
+  }
+  // Fills in what the judgement says of the whole mail.
+  void Summarize(Judgement* judgement) const {
+    const Mail& mail = inquiry_->mail();
+    const mail::CopyVerdicts& copies = judgement->copies;
+    const bool is_shared =
+        copies.groups.size() == 1 && (!has_other_readers_ || copies.groups.front().verdict == copies.common);
+    judgement->verdict = is_shared ? copies.groups.front().verdict : copies.common;
+    judgement->fields = SenderFields(mail, rules_->server);
+    if (is_shared) {
+      judgement->fields += copies.groups.front().fields;
+    } else {
+      judgement->fields += mail::MakeVerdictFields(copies.common, copies.spam_from);
+      mail::Class best = has_other_readers_ ? copies.common.cls : mail::Class::kHeld;
+      for (const mail::CopyVerdicts::Group& group : copies.groups) best = mail::BetterClassOf(best, group.verdict.cls);
+      judgement->best_class = best;
+    }
+    if (!judgement->changes.removed.empty()) judgement->fields_if_left = FieldsIfLeft(judgement->verdict);
+  }
+  // Reputation counts for all users, so it learns from the copy with the fewest points: what one user knows must not
+  // worsen it for the others. A floor or a warning in any copy withholds a good one.
+  void LearnReputation(const CopyVerdict& common, const std::vector<CopyVerdict>& of_accounts,
+                       const Thresholds& thresholds) const {
+    if (world_->senders == nullptr) return;
+    const Mail& mail = inquiry_->mail();
+    const auto best =
+        std::ranges::min_element(of_accounts, {}, [](const CopyVerdict& one) { return one.verdict.score; });
+    const bool is_common =
+        best == of_accounts.end() || (has_other_readers_ && common.verdict.score < best->verdict.score);
+    const std::size_t reader = is_common ? 0 : static_cast<std::size_t>(best - of_accounts.begin()) + 1;
+    const CopyVerdict& copy = is_common ? common : *best;
+    if (!copy.teaches_reputation) return;
+    const bool is_spam = mail::IsSpamClass(copy.verdict.cls);
+    if (!is_spam && !std::ranges::all_of(of_accounts, &CopyVerdict::teaches_reputation)) return;
+    // The points of an impersonation come from one account's contacts.
+    std::optional<CopyVerdict> by_points;
+    if (is_spam) by_points = JudgeCopy(evidence_, KnowledgeOf(reader), thresholds);
+    const mail::Verdict& verdict = by_points ? by_points->verdict : copy.verdict;
     // Likeness says nothing of who sent this copy, and must not come back as a bad reputation.
     const double likeness = PointsOfReason(verdict, kReportedReason);
-    const bool is_by_likeness = likeness > 0 && verdict.score - likeness < rules_->suspect_from;
-    if (!is_by_likeness) world_->senders->Learn(inquiry_->mail(), verdict, rules_->suspect_from);
+    if (likeness > 0 && verdict.score - likeness < rules_->suspect_from) return;
+    world_->senders->Learn(mail, verdict, rules_->suspect_from, is_common ? std::string() : mail.accounts[reader - 1]);
   }
-  RecipientJudge::Outcome JudgeForRecipients(const Judgement& judgement, mail::Verdict* verdict) const {
-    if (world_->recipients == nullptr || !judgement.refusal.empty()) return {};
-    const RecipientJudge::Occasion occasion{
-        .mail_id = id_, .suspect_from = rules_->suspect_from, .learns = !is_judged_anew_, .is_trial = is_trial_};
-    return world_->recipients->Judge(inquiry_->mail(), recipients_, occasion, verdict);
-  }
-  void RememberCopy(const Mail& mail, const mail::Verdict& verdict) const {
-    if (world_->copies == nullptr || !mail.known.sketch || mail.accounts.empty() || IsSpam(verdict.cls)) return;
-    if (!WouldBeSuspectAsCampaign(mail.known, rules_->suspect_from, verdict)) return;
-    world_->copies->Add({id_, mail.received, *mail.known.sketch, SendersOf(mail), mail.accounts});
+  void RememberCopies(const std::vector<CopyVerdict>& of_accounts) const {
+    const Mail& mail = inquiry_->mail();
+    if (world_->copies == nullptr || mail.known.opinions.empty()) return;
+    std::vector<std::string> accounts;
+    for (std::size_t i = 0; i < of_accounts.size(); ++i) {
+      if (of_accounts[i].may_join_campaign) accounts.push_back(mail.accounts[i]);
+    }
+    if (accounts.empty()) return;
+    world_->copies->Add(
+        {id_, mail.received, mail.known.opinions.front().sketch, evidence_.sender.senders, std::move(accounts)});
   }
   // By this reason it stays held when it is judged anew.
   std::string FieldsIfLeft(mail::Verdict verdict) const {
-    const mail::Reason reason{.name = std::string(guests::kMilterReason),
-                              .weight = rules_->held_from,
-                              .detail = "it removed recipients and added none"};
-    verdict = AddUp(std::move(verdict.reasons), {reason});
+    verdict.reasons.push_back({.name = std::string(guests::kMilterReason),
+                               .weight = rules_->held_from,
+                               .detail = "it removed recipients and added none"});
+    verdict = AddUp(std::move(verdict.reasons));
     verdict.cls = mail::Class::kHeld;
     return SenderFields(inquiry_->mail(), rules_->server) + mail::MakeVerdictFields(verdict, rules_->suspect_from);
-  }
-  mail::Class ClassOf(const mail::Verdict& verdict, const Findings& known) const {
-    const mail::Class cls = rules_->ClassOf(verdict.score);
-    // What mails look like is never enough to hold one, however low the threshold is.
-    const auto speaks_for_itself = [](const mail::Reason& reason) {
-      return reason.weight > 0 && !IsOfClassifier(reason.name);
-    };
-    if (cls == mail::Class::kHeld && std::ranges::none_of(verdict.reasons, speaks_for_itself)) {
-      return mail::Class::kSuspect;
-    }
-    const double of_campaign = PointsOfReason(verdict, kReportedReason) + PointsOfReason(verdict, kSpamTrapReason);
-    if (cls == mail::Class::kHeld && ToTenths(verdict.score - of_campaign) < rules_->held_from)
-      return mail::Class::kSuspect;
-    if (cls != mail::Class::kNormal) return cls;
-    if (known.is_sender_known) return mail::Class::kKnown;
-    return known.is_bulk ? mail::Class::kBulk : cls;
-  }
-  // By a rule of the operator, or since he follows what domains ask for. With its name, so that whoever is refused by
-  // mistake can say what to mend.
-  std::string RefusalOf(const Findings& known) const {
-    if (!known.refused_by.empty()) {
-      return "5.7.1 This server refuses such mail, by its rule " + known.refused_by;
-    }
-    const bool is_unwanted = known.dmarc && known.dmarc->state == sender::Dmarc::State::kFail &&
-                             known.dmarc->policy == sender::Dmarc::Policy::kReject;
-    if (!rules_->enforces_dmarc || !is_unwanted || known.relay != Relay::kNone) return {};
-    return fmt::format(
-        "5.7.1 Neither SPF nor DKIM proves that this is from {}, whose policy is to reject such mail (DMARC)",
-        known.dmarc->domain);
   }
   void CountForAuthor(const Mail& mail, const Judgement& judgement) const {
     const Findings& known = mail.known;
@@ -322,7 +372,7 @@ class RunningInspection final : public Inspection {
                         .spf = known.spf ? &*known.spf : nullptr,
                         .signatures = known.signatures ? &known.signatures->dkim : nullptr,
                         .dmarc = &*known.dmarc,
-                        .is_suspect = IsSpam(judgement.verdict.cls),
+                        .is_suspect = mail::IsSpamClass(judgement.cls()),
                         .is_refused = !judgement.refusal.empty()});
   }
   async::Task<void> AskGuests(guests::Report* report) {
@@ -357,24 +407,19 @@ class RunningInspection final : public Inspection {
   const Filter::World* world_;
   std::shared_ptr<guests::ExternalFilters> guests_;
   std::string id_;
-  bool is_of_user_;
+  bool has_other_readers_;
   bool is_queued_;
-  bool is_trial_;
   bool is_judged_anew_;                       // Nothing is learned from a mail twice, and it is counted once.
   bool is_put_off_;                           // The steps run when the mail is in the queue.
   std::vector<RecipientRecords> recipients_;  // Of Mail::accounts.
-  guests::MailBytes* bytes_ = nullptr;        // Null: nobody can read the mail again.
+  Evidence evidence_;
+  guests::MailBytes* bytes_ = nullptr;  // Null: nobody can read the mail again.
   std::chrono::steady_clock::duration reading_{};
   std::chrono::steady_clock::duration digesting_{};
   bool awaits_client_ = false;  // The client is a server in front of us, and the header is not here yet.
 };
 
 }  // namespace
-
-mail::Class Rules::ClassOf(double score) const {
-  if (score >= held_from) return mail::Class::kHeld;
-  return score >= suspect_from ? mail::Class::kSuspect : mail::Class::kNormal;
-}
 
 FilterMetrics AddFilterMetrics(base::MetricsRegistry* registry) {
   FilterMetrics metrics;
@@ -429,6 +474,21 @@ bool Filter::KnowsClient(std::string_view client_ip) const {
   return !IsPublicAddress(client_ip) || !IsFromStranger(arrival) || world_.senders->IsGood(arrival);
 }
 
+bool Filter::MayBlockUnfiltered() const {
+  return rules_->is_on && world_.senders != nullptr && world_.senders->MayHaveBlocklists();
+}
+
+std::optional<mail::OwnVerdict> Filter::JudgeUnfiltered(std::string_view account,
+                                                        std::span<const std::string> senders) const {
+  if (!rules_->is_on || world_.senders == nullptr) return std::nullopt;
+  const auto blocked = std::ranges::find_if(
+      senders, [&](const std::string& sender) { return world_.senders->BlocksInside(account, sender); });
+  if (blocked == senders.end()) return std::nullopt;
+  mail::Verdict verdict = AddUp({ReasonOfBlock(*blocked, rules_->suspect_from)});
+  verdict.cls = mail::Class::kSuspect;
+  return mail::OwnVerdict{std::move(verdict), rules_->suspect_from};
+}
+
 // Servers in front of us, and trusted ones, bring mail of all kinds: that is no word about them.
 bool Filter::IsFromStranger(const Arrival& arrival) const {
   return rules_->is_on && world_.senders != nullptr && !arrival.is_trusted && !IsInFront(*rules_, arrival.client_ip);
@@ -446,12 +506,17 @@ bool Filter::IsPutOff(const Arrival& arrival) const {
 
 std::unique_ptr<Inspection> Filter::Inspect(const Arrival& arrival) {
   if (!LooksAt(arrival)) return nullptr;
-  net::Resolver* const resolver = arrival.may_ask_dns ? world_.resolver : nullptr;
+  std::optional<Evidence> evidence;
+  if (!arrival.evidence.empty()) {
+    evidence = DecodeEvidence(arrival.evidence);
+    if (!evidence) return nullptr;
+  }
+  net::Resolver* const resolver = arrival.may_ask_dns && !evidence ? world_.resolver : nullptr;
   const Inquiry::World world{
       .asking = &asking_, .clock = world_.clock, .resolver = resolver, .metrics = &world_.metrics};
   auto inquiry = std::make_shared<Inquiry>(world_.executor, world, rules_, MailOf(arrival, world_.clock->WallNow()));
   if (arrival.found != nullptr) inquiry->mail().known.reasons = *arrival.found;
-  inquiry->mail().known.is_sender_trusted = !arrival.account.empty();
+  inquiry->mail().known.is_of_user = !arrival.account.empty();
   inquiry->mail().known.is_client_masked =
       rules_->masking_ip == arrival.client_ip && !IsInFront(*rules_, arrival.client_ip);
   const bool is_decoded = IsDecoded(*rules_, inquiry->mail());
@@ -464,7 +529,9 @@ std::unique_ptr<Inspection> Filter::Inspect(const Arrival& arrival) {
   // rules here do.
   const std::shared_ptr<guests::ExternalFilters> guests =
       arrival.account.empty() && !arrival.is_queued ? guests_ : nullptr;
-  return std::make_unique<RunningInspection>(std::move(inquiry), rules_, &world_, guests, arrival);
+  auto inspection = std::make_unique<RunningInspection>(std::move(inquiry), rules_, &world_, guests, arrival);
+  if (evidence) inspection->UseEvidence(*std::move(evidence));
+  return inspection;
 }
 
 }  // namespace filter

@@ -1,5 +1,5 @@
-// Filter: the judge that looks at mail from strangers. Steps find reasons for and against a mail; their weights add up
-// to its score, and the score makes its class, unless a proven fact sets a floor above it.
+// Filter: the judge that looks at mail from strangers. Steps collect the evidence, and JudgeCopy() makes of it a
+// verdict for a stranger and one for each account.
 #pragma once
 
 #include <chrono>
@@ -48,8 +48,6 @@ struct Rules {
   bool enforces_dmarc = false;       // Refuses what its author's domain wants refused.
   std::shared_ptr<decoder::Decoders> decoders{};  // Shared with the node. Null: PDFs and images are not decoded.
   decoder::Settings decoding{};
-
-  mail::Class ClassOf(double score) const;
 };
 
 struct FilterMetrics {
@@ -88,6 +86,9 @@ class Filter final : public Judge {
   std::unique_ptr<Inspection> Inspect(const Arrival& arrival) override;
   void SeeUnknownRecipient(const Arrival& arrival) override;
   bool KnowsClient(std::string_view client_ip) const override;
+  bool MayBlockUnfiltered() const override;
+  std::optional<mail::OwnVerdict> JudgeUnfiltered(std::string_view account,
+                                                  std::span<const std::string> senders) const override;
   async::Task<void> Stop() override { return asking_.Stop(); }
 
  private:

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "filter/copy_verdict.h"
 #include "filter/forged_fields.h"
 #include "filter/saved_mail.h"
 #include "filter/steps/attachment_step.h"
@@ -81,7 +82,8 @@ TEST_F(FilterTest, WeightsAddUpToTheScoreThatMakesTheClass) {
   const std::pair<double, mail::Class> rows[] = {{-3, mail::Class::kNormal},   {0, mail::Class::kNormal},
                                                  {4.9, mail::Class::kNormal},  {5, mail::Class::kSuspect},
                                                  {9.9, mail::Class::kSuspect}, {10, mail::Class::kHeld}};
-  for (const auto& [score, expected] : rows) EXPECT_EQ(rules_.ClassOf(score), expected) << score;
+  for (const auto& [score, expected] : rows)
+    EXPECT_EQ(JudgeCopy({.reasons = {{"a", score, ""}}}, {}, {5, 10}).verdict.cls, expected) << score;
   AddStep("a", 4);
   AddStep("b", 3.5);
   AddStep("c", -1);
@@ -155,7 +157,8 @@ class FindingStep final : public Step {
 TEST_F(FilterTest, MailToManyIsBulkUnlessItsSenderIsKnownOrItIsSpam) {
   rules_.steps = {std::make_shared<FindingStep>(Findings{.is_bulk = true})};
   EXPECT_EQ(Judge().verdict.cls, mail::Class::kBulk);
-  rules_.steps.push_back(std::make_shared<FindingStep>(Findings{.is_sender_known = true}));
+  rules_.steps.push_back(
+      std::make_shared<FindingStep>(Findings{.acquaintances = {Acquaintance{.is_correspondent = true}}}));
   filter_->SetRules(rules_);
   EXPECT_EQ(Judge().verdict.cls, mail::Class::kKnown);
   AddStep("a", 6);

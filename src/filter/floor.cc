@@ -37,7 +37,7 @@ bool IsVerified(std::string_view domain, const Findings& known) {
 std::optional<std::string> FindUnverifiedOwnDomain(const Findings& known) {
   // Neither is checked for the site's own devices, which are in private networks.
   if (!known.spf && !known.dmarc && !known.is_client_masked) return std::nullopt;
-  if (known.relay == Relay::kSealer) return std::nullopt;
+  if (known.IsSealed()) return std::nullopt;
   for (const std::string& domain : known.own_author_domains) {
     if (!IsVerified(domain, known))
       return fmt::format("it comes from outside, and nothing proves that {} sent it", domain);
@@ -45,29 +45,29 @@ std::optional<std::string> FindUnverifiedOwnDomain(const Findings& known) {
   return std::nullopt;
 }
 
+std::string FactOfMissingAnswer(std::string_view sender) {
+  return fmt::format("the DNS did not answer, so nothing proves that {} sent it", sender);
+}
+
 // A missing DNS answer proves nothing, so the message is only marked where the answer could have put it into Junk.
 // Deferring it would stop all mail during an outage, and lose that of a domain whose name servers stay broken.
 std::optional<std::string> FindUncheckedSender(const Mail& mail) {
   const Findings& known = mail.known;
-  const auto fact = [](std::string_view domain) {
-    return fmt::format("the DNS did not answer, so nothing proves that {} sent it", domain);
-  };
-  if (known.relay == Relay::kUnchecked) return fact("the list or forwarder");
   if (known.dmarc && known.dmarc->state == Dmarc::State::kTempError && !IsVerified(known.dmarc->domain, known)) {
     const Dmarc& dmarc = *known.dmarc;
     const bool is_policy_unknown = dmarc.policy_domain.empty();
     // DMARC also stays open if the operator has disabled SPF or DKIM.
     if (is_policy_unknown || (dmarc.policy != Dmarc::Policy::kNone && known.spf && known.signatures))
-      return fact(dmarc.domain);
+      return FactOfMissingAnswer(dmarc.domain);
   }
   if (!known.program) return std::nullopt;
   const Identity author = AuthorOf(mail);
-  return IsUnchecked(author.domain(), known) ? std::optional(fact(author.domain())) : std::nullopt;
+  return IsUnchecked(author.domain(), known) ? std::optional(FactOfMissingAnswer(author.domain())) : std::nullopt;
 }
 
 // A message that keeps DMARC from checking its author must not fare better than one that fails the check.
 std::optional<std::string> FindDisownedAuthor(const Findings& known) {
-  if (known.relay != Relay::kNone || known.is_sender_known) return std::nullopt;
+  if (known.IsSealed()) return std::nullopt;
   if (known.is_header_cut) return "its header is too long to check its author";
   if (!known.dmarc) return std::nullopt;
   if (known.dmarc->state == Dmarc::State::kPermError) return "it has too many authors to check";
@@ -77,7 +77,7 @@ std::optional<std::string> FindDisownedAuthor(const Findings& known) {
 
 std::optional<std::string> FindStrangersProgram(const Mail& mail) {
   const Findings& known = mail.known;
-  if (!known.program || known.is_known_to_a_recipient) return std::nullopt;
+  if (!known.program) return std::nullopt;
   const Identity author = AuthorOf(mail);
   const bool is_ours = !known.own_author_domains.empty() && (author.is_proven || IsUnchecked(author.domain(), known));
   return is_ours ? std::nullopt
@@ -88,26 +88,41 @@ std::optional<std::string> FindStrangersProgram(const Mail& mail) {
 
 std::vector<Floor> FloorsOf(const Mail& mail) {
   std::vector<Floor> floors;
-  const auto add = [&floors](Floor::Level level, std::string_view reason, std::optional<std::string> fact) {
-    if (fact) floors.push_back({.level = level, .reason = reason, .fact = *std::move(fact)});
+  const auto add = [&floors](Floor::Level level, std::string_view reason, std::optional<std::string> fact,
+                             Floor::Exception exception = Floor::Exception::kNobody) {
+    if (fact) floors.push_back({level, std::string(reason), *std::move(fact), exception});
   };
   add(Floor::Level::kWarning, mail::kUnverifiedOwnDomainReason, FindUnverifiedOwnDomain(mail.known));
   if (floors.empty()) add(Floor::Level::kWarning, mail::kUncheckedSenderReason, FindUncheckedSender(mail));
   if (mail.content().text.contains(kGtube)) add(Floor::Level::kJunk, kFloorReason, "it has the test string GTUBE");
   if (mail.known.points_of_rules <= kPointsOfExemptingRules) return floors;
-  add(Floor::Level::kJunk, kFloorReason, FindDisownedAuthor(mail.known));
-  add(Floor::Level::kJunk, kFloorReason, FindStrangersProgram(mail));
+  add(Floor::Level::kJunk, kFloorReason, FindDisownedAuthor(mail.known), Floor::Exception::kWhoKnowsSenderOrRelay);
+  add(Floor::Level::kJunk, kFloorReason, FindStrangersProgram(mail), Floor::Exception::kWhoTakesItsPrograms);
+  return floors;
+}
+
+std::vector<Floor> FloorsFor(const Acquaintance& known, std::vector<Floor> floors) {
+  const bool is_relay_unchecked = known.relay && !known.relay->is_proven;
+  std::erase_if(floors, [&](const Floor& floor) {
+    if (floor.exception == Floor::Exception::kWhoKnowsSenderOrRelay) return known.is_known() || known.relay.has_value();
+    if (floor.exception == Floor::Exception::kWhoTakesItsPrograms) return known.may_send_programs;
+    return is_relay_unchecked && floor.reason == mail::kUncheckedSenderReason;
+  });
+  if (is_relay_unchecked && std::ranges::count(floors, mail::kUnverifiedOwnDomainReason, &Floor::reason) == 0) {
+    floors.insert(floors.begin(), {.reason = std::string(mail::kUncheckedSenderReason),
+                                   .fact = FactOfMissingAnswer("the list or forwarder")});
+  }
   return floors;
 }
 
 void RaiseToFloor(const Floor& floor, double suspect_from, mail::Verdict* verdict) {
-  mail::Reason reason{.name = std::string(floor.reason), .weight = 0, .detail = floor.fact};
+  mail::Reason reason{.name = floor.reason, .weight = 0, .detail = floor.fact};
   switch (floor.level) {
     case Floor::Level::kWarning:
       if (verdict->cls == mail::Class::kKnown) verdict->cls = mail::Class::kNormal;
       break;
     case Floor::Level::kJunk:
-      if (verdict->cls == mail::Class::kSuspect || verdict->cls == mail::Class::kHeld) return;
+      if (mail::IsSpamClass(verdict->cls)) return;
       reason.weight = std::round((suspect_from - verdict->score) * 10) / 10;
       verdict->score = suspect_from;
       verdict->cls = mail::Class::kSuspect;

@@ -93,8 +93,8 @@ class Floors : public ::testing::Test {
         .dns_wait = std::chrono::minutes(1),
         .steps = {std::make_shared<HeaderStep>(HeaderStep::Options{.domains = {"own.test", "plain.test"}}),
                   std::make_shared<AttachmentStep>(), std::make_shared<SpfStep>("mx.own.test"),
-                  std::make_shared<DkimStep>(), std::make_shared<DmarcStep>(),
-                  std::make_shared<KnownStep>(&senders_, 6), std::make_shared<FriendlyStep>(points_of_rules_)},
+                  std::make_shared<DkimStep>(), std::make_shared<DmarcStep>(), std::make_shared<KnownStep>(&senders_),
+                  std::make_shared<FriendlyStep>(points_of_rules_)},
         .masking_ip = std::string(kMaskedClient)};
     Filter filter({.executor = context_.get_executor(), .clock = &clock_, .resolver = &resolver_, .senders = &senders_},
                   rules);
@@ -221,13 +221,16 @@ TEST_F(Floors, AStrangersProgramGoesToJunk) {
   EXPECT_EQ(FateOf({.rest = behind_an_image}), "junk");
 }
 
-TEST_F(Floors, AProgramPassesIfARecipientKnowsItsProvenSender) {
+TEST_F(Floors, AProgramPassesForARecipientWhoKnowsItsProvenSender) {
   const std::string program = Attaching("tool", "\177ELF");
   EXPECT_EQ(FateOf({.author = "build@own.test", .sender = "build@own.test", .rest = program}), "inbox");
   EXPECT_EQ(FateOf({.author = "build@own.test", .rest = program}), "junk marked");
   WriteTo("pat@far.test");
   EXPECT_EQ(FateOf({.rest = program}), "inbox");
-  EXPECT_EQ(FateOf({.rest = program, .accounts = {"ann@own.test", "bob@own.test", "cora@own.test"}}), "inbox");
+  const Judgement of_both = Judge({.rest = program, .accounts = {"ann@own.test", "bob@own.test"}});
+  EXPECT_EQ(of_both.copies.Find("ann@own.test")->verdict.cls, mail::Class::kKnown);
+  EXPECT_EQ(of_both.copies.Find("bob@own.test")->verdict.cls, mail::Class::kSuspect);
+  EXPECT_EQ(of_both.cls(), mail::Class::kKnown) << "ann's copy must not wait with the spam";
   EXPECT_EQ(FateOf({.sender = "srs@list.test", .rest = program, .sealer = "uni.test"}), "inbox");
   EXPECT_EQ(FateOf({.sender = "srs@list.test", .rest = program}), "junk");
   EXPECT_EQ(FateOf({.rest = program, .accounts = {"bob@own.test"}}), "junk");

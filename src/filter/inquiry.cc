@@ -9,6 +9,7 @@ Inquiry::Inquiry(async::Executor executor, World world, std::shared_ptr<const Ru
     : world_(world), rules_(std::move(rules)), mail_(std::move(mail)), answered_(executor) {
   runs_.reserve(rules_->steps.size());
   for (const auto& step : rules_->steps) {
+    if (mail_.has_evidence && !step->reads_accounts()) continue;
     if (!step->asks_dns() || world_.resolver != nullptr) runs_.emplace_back(step.get(), this);
   }
 }

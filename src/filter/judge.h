@@ -12,7 +12,6 @@
 #include "filter/arrival.h"
 #include "filter/external/changed_mail.h"
 #include "filter/external/mail_bytes.h"
-#include "filter/sender/sender_checks.h"
 #include "mail/envelope/class.h"
 #include "mail/envelope/verdict.h"
 
@@ -30,7 +29,6 @@ struct Judgement {
   // In place of `fields`, should the changes leave the mail to nobody. Empty unless they remove recipients.
   std::string fields_if_left{};
   bool is_deferred = false;  // The refusal is temporary: the client shall try again.
-  sender::SenderChecks checks{};
   mail::CopyVerdicts copies{};
   std::optional<mail::Class> best_class{};  // Of the recipients' verdicts. Empty: all have `verdict`.
 
@@ -70,8 +68,8 @@ class Judge {
   virtual bool MayBlockUnfiltered() const { return false; }
   // Returns the verdict for an account that has blocked one of the senders of a mail which the filter does not score,
   // such as a colleague's. The addresses are canonical. Answers at once.
-  virtual std::optional<mail::Verdict> JudgeUnfiltered(std::string_view /*account*/,
-                                                       std::span<const std::string> /*senders*/) const {
+  virtual std::optional<mail::OwnVerdict> JudgeUnfiltered(std::string_view /*account*/,
+                                                          std::span<const std::string> /*senders*/) const {
     return std::nullopt;
   }
   // Ends what is under way. Nobody asks any more.

@@ -240,7 +240,7 @@ class SimulatedOffice {
   RecipientJudge judge_{{.senders = &senders_, .store = &records_, .clock = &clock_}};
   Filter filter_{{.executor = context_.get_executor(), .clock = &clock_, .senders = &senders_, .recipients = &judge_},
                  {.steps = {std::make_shared<HeaderStep>(HeaderStep::Options{}), std::make_shared<GivenSpfStep>(),
-                            std::make_shared<KnownStep>(&senders_, 6)}}};
+                            std::make_shared<KnownStep>(&senders_)}}};
 };
 
 // Gives the share of good mail with a warning, over several offices.

@@ -6,17 +6,14 @@
 #include <optional>
 #include <utility>
 
-#include <fmt/format.h>
-
+#include "filter/evidence.h"
 #include "filter/impersonation/person_name.h"
 #include "filter/reputation/known_senders.h"
 #include "filter/signals/domain_lists.h"
 #include "filter/step.h"
 #include "mail/address/address_domain.h"
-#include "mail/envelope/personal_verdict.h"
 #include "mail/header/date.h"
 #include "mail/header/header.h"
-#include "mail/header/warnings.h"
 #include "mail/text/text.h"
 
 namespace filter {
@@ -66,67 +63,41 @@ class AddresseeHere final : public Addressee {
   std::span<const DomainName> own_domains_;
 };
 
-// The recipients for whom the same was found.
-struct RecipientGroup {
-  std::optional<Impersonation> impersonation;
-  bool is_set_aside = false;
-  std::vector<std::string> accounts{};
-};
-
-void AddToGroup(RecipientGroup found, const std::string& account, std::vector<RecipientGroup>* groups) {
-  auto group = std::ranges::find_if(*groups, [&found](const RecipientGroup& one) {
-    return one.impersonation == found.impersonation && one.is_set_aside == found.is_set_aside;
-  });
-  if (group == groups->end()) group = groups->insert(group, std::move(found));
-  group->accounts.push_back(account);
-}
-
-bool IsSpamVerdict(const mail::Verdict& verdict) {
-  return verdict.cls == mail::Class::kSuspect || verdict.cls == mail::Class::kHeld;
-}
-
-void AddFloodReason(mail::Verdict* verdict) {
-  if (IsSpamVerdict(*verdict)) return;
-  verdict->reasons.push_back({.name = std::string(mail::kFloodReason),
-                              .weight = 0,
-                              .detail = "from a new sender during a subscription flood"});
-}
-
 }  // namespace
 
 // One message from outside. Borrows all.
 class RecipientJudge::Examination {
  public:
-  Examination(const World& world, const InForce& in_force, const Mail& mail, const Occasion& occasion,
+  Examination(const World& world, const InForce& in_force, const Mail& mail, const Evidence& evidence,
               SignUpShares* shares)
       : world_(world),
         settings_(*in_force.settings),
         lists_(*in_force.lists),
         mail_(mail),
-        occasion_(occasion),
+        senders_(evidence.sender.senders),
         shares_(shares) {
-    const Findings& known = mail.known;
-    if (known.signatures) {
-      for (const sender::DkimResult& signature : known.signatures->dkim) {
-        if (signature.state == sender::DkimResult::State::kPass)
-          claims_.signers.push_back(OwnedDomainOf(signature.domain));
-      }
-    }
+    claims_.signers = evidence.signers;
     claims_.authors = ClaimsIn("From");
     claims_.reply_to = ClaimsIn("Reply-To");
     claims_.is_reply = IsReply(mail.header());
-    claims_.is_bulk = known.is_bulk;
+    claims_.is_bulk = evidence.is_bulk;
   }
 
-  RecipientGroup For(const std::string& account, const RecipientRecords& records, const mail::Verdict& verdict) {
-    RecipientGroup found;
-    if (claims_.authors.empty()) return found;
-    const AddresseeHere addressee(world_, settings_, senders_, account, records);
-    if (settings_.finds_impersonation) found.impersonation = FindImpersonation(claims_, addressee);
-    if (IsSpamVerdict(verdict) || records.id == store::AccountId()) return found;
-    if (settings_.finds_impersonation && occasion_.learns && !found.impersonation) LearnAuthor(addressee);
-    found.is_set_aside = WatchForFlood(addressee);
-    return found;
+  void For(std::size_t index, const RecipientRecords& records, bool learns, const Decide& decide) {
+    if (claims_.authors.empty()) {
+      decide(index, std::nullopt, false);
+      return;
+    }
+    const AddresseeHere addressee(world_, settings_, senders_, mail_.accounts[index], records);
+    std::optional<Impersonation> impersonation;
+    if (settings_.finds_impersonation) impersonation = FindImpersonation(claims_, addressee);
+    const bool is_genuine = settings_.finds_impersonation && !impersonation;
+    const bool is_watched = records.id != store::AccountId() && MayBeOfFlood(addressee);
+    const bool is_spam =
+        decide(index, std::move(impersonation), is_watched && IsFlooded(addressee) && IsNewSender(addressee));
+    if (is_spam || !learns || records.id == store::AccountId()) return;
+    if (is_genuine) LearnAuthor(addressee);
+    if (is_watched) CountForFlood(addressee);
   }
 
  private:
@@ -166,25 +137,32 @@ class RecipientJudge::Examination {
       world_.store->SaveContacts(addressee.account(), addressee.records().id, {std::move(sighting)});
   }
 
-  // Counts the message, and says whether it is set aside.
-  bool WatchForFlood(const AddresseeHere& addressee) {
-    const FloodLimit limit = settings_.FloodLimitOf(addressee.account());
+  bool MayBeOfFlood(const AddresseeHere& addressee) const {
     const ClaimedAddress& author = claims_.authors.front();
     // People write from freemail addresses and in threads, and forms do neither.
-    if (limit.senders == 0 || claims_.is_reply || author.is_freemail || author.is_ours) return false;
-    if (author.is_service || author.has_good_record) return false;
+    if (claims_.is_reply || author.is_freemail || author.is_ours) return false;
+    return !author.is_service && !author.has_good_record && settings_.FloodLimitOf(addressee.account()).senders > 0;
+  }
+
+  bool IsFlooded(const AddresseeHere& addressee) const {
     const FloodRecord* const flood = addressee.records().flood.get();
-    const bool is_on = flood != nullptr && flood->IsOn(limit, world_.clock->WallNow());
-    const bool counts =
-        occasion_.learns && shares_->Add(addressee.records().id.value(), IsFreshSignUp()) && IsFreshSignUp();
-    if (!is_on && !counts) return false;
-    const std::string& domain = author.party.domain.domain;
-    const std::uint32_t digest = DigestOfSender(domain);
-    const bool is_known = addressee.contacts().HasDomain(domain) || addressee.IsCorrespondent(author.party.address) ||
-                          addressee.AllowsAuthor() || (is_on && std::ranges::binary_search(flood->familiar, digest));
-    if (is_known) return false;
-    if (counts) world_.store->CountSignUp(addressee.records().id, {digest, mail_.received}, limit);
-    return is_on;
+    return flood != nullptr && flood->IsOn(settings_.FloodLimitOf(addressee.account()), world_.clock->WallNow());
+  }
+
+  bool IsNewSender(const AddresseeHere& addressee) const {
+    const Party& author = claims_.authors.front().party;
+    const std::string& domain = author.domain.domain;
+    if (addressee.contacts().HasDomain(domain) || addressee.IsCorrespondent(author.address) || addressee.AllowsAuthor())
+      return false;
+    return !IsFlooded(addressee) ||
+           !std::ranges::binary_search(addressee.records().flood->familiar, DigestOfSender(domain));
+  }
+
+  void CountForFlood(const AddresseeHere& addressee) {
+    const store::AccountId id = addressee.records().id;
+    if (!shares_->Add(id.value(), IsFreshSignUp()) || !IsFreshSignUp() || !IsNewSender(addressee)) return;
+    world_.store->CountSignUp(id, {DigestOfSender(claims_.authors.front().party.domain.domain), mail_.received},
+                              settings_.FloodLimitOf(addressee.account()));
   }
 
   bool IsFreshSignUp() {
@@ -209,9 +187,8 @@ class RecipientJudge::Examination {
   const Settings& settings_;
   const signals::DomainLists& lists_;
   const Mail& mail_;
-  const Occasion& occasion_;
+  const Identities& senders_;
   SignUpShares* shares_;
-  const Identities senders_ = SendersOf(mail_);
   Claims claims_;
   std::optional<bool> is_fresh_sign_up_;
 };
@@ -239,34 +216,16 @@ async::Task<std::vector<RecipientRecords>> RecipientJudge::Load(std::vector<std:
   return world_.store->Load(std::move(accounts));
 }
 
-RecipientJudge::Outcome RecipientJudge::Judge(const Mail& mail, std::span<const RecipientRecords> records,
-                                              const Occasion& occasion, mail::Verdict* verdict) const {
+void RecipientJudge::Examine(const Mail& mail, const Evidence& evidence, std::span<const RecipientRecords> records,
+                             bool learns, const Decide& decide) const {
   const InForce in_force = in_force_.With([](const InForce& now) { return now; });
   const bool is_off = !in_force.settings->finds_impersonation && in_force.settings->flood.senders == 0;
-  if (is_off || records.empty() || in_force.lists == nullptr) return {};
-  Examination examination(world_, in_force, mail, occasion, &shares_);
-  std::vector<RecipientGroup> groups;
-  for (std::size_t i = 0; i < records.size(); ++i) {
-    RecipientGroup found = examination.For(mail.accounts[i], records[i], *verdict);
-    if (found.impersonation || found.is_set_aside) AddToGroup(std::move(found), mail.accounts[i], &groups);
+  if (is_off || records.empty() || in_force.lists == nullptr) {
+    for (std::size_t i = 0; i < records.size(); ++i) decide(i, std::nullopt, false);
+    return;
   }
-  Outcome outcome;
-  for (const RecipientGroup& group : groups) {
-    // A flood is never part of the common verdict, which the copy for an archive has too.
-    const bool is_common =
-        group.accounts.size() == mail.recipients.size() && (!group.is_set_aside || occasion.is_trial);
-    mail::Verdict own = *verdict;
-    if (group.impersonation)
-      AddImpersonation(*group.impersonation, occasion.suspect_from, mail.known.points_of_rules, &own);
-    if (group.is_set_aside) AddFloodReason(&own);
-    outcome.has_impersonation = outcome.has_impersonation || group.impersonation;
-    if (is_common) {
-      *verdict = std::move(own);
-    } else {
-      outcome.personal_fields += mail::MakePersonalField(occasion.mail_id, group.accounts, own, occasion.suspect_from);
-    }
-  }
-  return outcome;
+  Examination examination(world_, in_force, mail, evidence, &shares_);
+  for (std::size_t i = 0; i < records.size(); ++i) examination.For(i, records[i], learns, decide);
 }
 
 async::Task<void> RecipientJudge::LearnSent(std::string account, std::string header,

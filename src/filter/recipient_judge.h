@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -20,12 +21,12 @@
 #include "filter/flood/sign_up.h"
 #include "filter/impersonation/contacts.h"
 #include "filter/impersonation/impersonation.h"
-#include "mail/envelope/verdict.h"
 #include "store/types.h"
 
 namespace filter {
 
 class KnownSenders;
+struct Evidence;
 struct Mail;
 namespace signals {
 class DomainLists;
@@ -75,18 +76,8 @@ class RecipientJudge {
     FloodLimit FloodLimitOf(std::string_view account) const;
   };
 
-  // How a message is being judged.
-  struct Occasion {
-    std::string_view mail_id;
-    double suspect_from = 0;
-    bool learns = true;     // False: it was judged before, or is only tried out.
-    bool is_trial = false;  // Only the common verdict is shown.
-  };
-
-  struct Outcome {
-    std::string personal_fields{};  // To follow those of the common verdict.
-    bool has_impersonation = false;
-  };
+  // Gets the index of an account and what was found for it, and returns whether the account's copy is spam.
+  using Decide = std::function<bool(std::size_t index, std::optional<Impersonation> impersonation, bool is_flooded)>;
 
   explicit RecipientJudge(World world) : world_(world) {}
 
@@ -96,10 +87,10 @@ class RecipientJudge {
   std::shared_ptr<const Settings> settings() const;
 
   async::Task<std::vector<RecipientRecords>> Load(std::vector<std::string> accounts) const;
-  // For mail from outside that has its class, with the records of `mail.accounts`. What holds for all its recipients
-  // goes into `verdict`, and what holds for some into verdicts of their own.
-  Outcome Judge(const Mail& mail, std::span<const RecipientRecords> records, const Occasion& occasion,
-                mail::Verdict* verdict) const;
+  // Calls `decide` for each of `mail.accounts`, whose records these are. If `learns` is set, it counts the copies that
+  // are not spam for floods and contacts.
+  void Examine(const Mail& mail, const Evidence& evidence, std::span<const RecipientRecords> records, bool learns,
+               const Decide& decide) const;
 
   // The account has written this mail by hand. `recipients` are the canonical addresses of its envelope.
   async::Task<void> LearnSent(std::string account, std::string header, std::vector<std::string> recipients) const;

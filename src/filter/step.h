@@ -15,9 +15,10 @@
 #include "async/asio.h"
 #include "base/clock.h"
 #include "filter/attachments/mail_parts.h"
-#include "filter/learn/sketch.h"
+#include "filter/learn/classifier.h"
 #include "filter/learn/text/mail_reader.h"
 #include "filter/learn/text/mail_text.h"
+#include "filter/reputation/sender_facts.h"
 #include "filter/sender/dkim/dkim_verifier.h"
 #include "filter/sender/dmarc/dmarc_result.h"
 #include "filter/sender/spf/spf_result.h"
@@ -25,14 +26,6 @@
 #include "net/resolver.h"
 
 namespace filter {
-
-// What explains a DMARC failure (trusted_relay.h).
-enum class Relay : std::uint8_t {
-  kNone,
-  kUnchecked,  // As kKnown, but the DNS answer that would prove the relay is missing.
-  kKnown,      // A list or forwarder that the recipients know has passed the mail on. Its author stays unverified.
-  kSealer,     // A trusted ARC sealer has seen it pass DMARC.
-};
 
 // What steps have found out.
 struct Findings {
@@ -45,23 +38,23 @@ struct Findings {
   // The domain that the sender is known by, or its address where strangers share the domain. Empty: none is proven.
   // Nothing: nobody has looked.
   std::optional<std::string> proven_domain{};
-  bool is_sender_known = false;  // And good: what is not taken for spam goes first.
-  bool is_bulk = false;          // Sent to many: what is not taken for spam may wait a little.
-  // The sender has logged in, or is proven and is allowlisted, a recipient's correspondent, or of a domain with a good
-  // record. What other users and spam traps have taught must not count against the mail. Valid in Phase::kLast.
-  bool is_sender_trusted = false;
+  bool is_bulk = false;        // Sent to many: what is not taken for spam may wait a little.
+  bool is_of_user = false;     // The sender has logged in. Set before any step runs.
   double points_of_rules = 0;  // The part of `reasons` that comes from the operator's rules.
-  // By which the mail is found when its campaign becomes known. Nothing: other users' reports do not count against it.
-  std::optional<learn::Sketch> sketch{};
+  std::optional<SenderFacts> senders{};
+  std::optional<learn::CommonPoints> content{};
+
+  // These have one element for a stranger, and then one for each of Mail::accounts. Empty: the step is off.
+  std::vector<Acquaintance> acquaintances{};
+  std::vector<learn::Opinion> opinions{};
 
   // These decide the floors (floor.h).
   bool is_client_masked = false;                  // Its address is Rules::masking_ip. Set before any step runs.
   std::vector<std::string> own_author_domains{};  // The domains in From that are ours, or below one of ours.
   std::optional<std::string> program{};           // The name of an attachment that is a program or has one in it.
   bool is_header_cut = false;                     // The header goes on beyond Mail::kTextBytesMax.
-  bool is_known_to_a_recipient = false;           // Allowlisted or a correspondent, and proven or IsUnchecked().
-  Relay relay = Relay::kNone;
 
+  bool IsSealed() const { return senders && senders->is_sealed; }
   void Add(std::string_view name, double weight, std::string detail = {}) {
     reasons.push_back({.name = std::string(name), .weight = weight, .detail = std::move(detail)});
   }
@@ -72,16 +65,15 @@ struct Findings {
     if (others.dmarc) dmarc = std::move(others.dmarc);
     if (!others.refused_by.empty()) refused_by = std::move(others.refused_by);
     if (others.proven_domain) proven_domain = std::move(others.proven_domain);
-    is_sender_known = is_sender_known || others.is_sender_known;
     is_bulk = is_bulk || others.is_bulk;
-    is_sender_trusted = is_sender_trusted || others.is_sender_trusted;
     points_of_rules += others.points_of_rules;
-    if (others.sketch) sketch = others.sketch;
+    if (others.senders) senders = std::move(others.senders);
+    if (others.content) content = others.content;
+    if (!others.acquaintances.empty()) acquaintances = std::move(others.acquaintances);
+    if (!others.opinions.empty()) opinions = std::move(others.opinions);
     std::ranges::move(others.own_author_domains, std::back_inserter(own_author_domains));
     if (others.program) program = std::move(others.program);
     is_header_cut = is_header_cut || others.is_header_cut;
-    is_known_to_a_recipient = is_known_to_a_recipient || others.is_known_to_a_recipient;
-    relay = std::max(relay, others.relay);
   }
 };
 
@@ -97,6 +89,8 @@ struct Mail {
   std::vector<std::string> accounts{};  // Whose mailboxes here it goes to, each once. Without that of the spam traps.
   bool is_for_spam_trap = false;        // At least one recipient is.
   base::WallTime received{};
+  // It has been judged for other accounts. Only the steps that read accounts run, and `known` has the common facts.
+  bool has_evidence = false;
 
   // From here on nothing is there yet at Phase::kEnvelope.
   std::string text{};            // The first kTextBytesMax of the mail: its header, and as much of its body.
@@ -141,6 +135,8 @@ class Step {
   virtual Phase phase() const = 0;
   // True: it may wait for the DNS. Then it is left out where there is none, or where it does not answer in time.
   virtual bool asks_dns() const { return false; }
+  // True: it looks up what each of Mail::accounts knows or has taught. No other step may depend on the accounts.
+  virtual bool reads_accounts() const { return false; }
   // Of a step that asks: whether it does so for this mail. False: Look() ends at once.
   virtual bool MayWait(const Mail&) const { return asks_dns(); }
   // Does nothing else that takes long, and does not throw. `mail` and `findings` outlive the task; `resolver` is null

@@ -13,5 +13,6 @@ inline constexpr std::string_view kFailure = "failed: ";
 inline constexpr std::string_view kForgedSender = "not bounced, since its sender is forged: ";
 inline constexpr std::string_view kArchiveCopy = "copy for an archive: ";
 inline constexpr std::string_view kSentCopy = "copy of sent mail: ";
+inline constexpr std::string_view kQuarantinedByFilter = "5.7.1 quarantined by the spam filter";
 
 }  // namespace queue::words

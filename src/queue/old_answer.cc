@@ -183,6 +183,7 @@ void ReadCause(Attempt* attempt) {
 std::optional<Hold> HoldInWords(std::string_view answer) {
   if (answer.starts_with(kWaitingPost)) return Hold::kModerator;
   if (answer.starts_with(kQuarantinedByScript)) return Hold::kSiteScript;
+  if (answer == words::kQuarantinedByFilter) return Hold::kFilter;
   if (answer == kWithdrawn) return Hold::kWithdrawn;
   if (answer == kNoTicket) return Hold::kLostTicket;
   return std::nullopt;

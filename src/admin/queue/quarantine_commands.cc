@@ -17,7 +17,7 @@
 #include "base/log.h"
 #include "console/mail_preview.h"
 #include "deliver/quarantine/reasons.h"
-#include "mail/header/verdict_fields.h"
+#include "mail/envelope/personal_verdict.h"
 #include "mail/text/text.h"
 
 namespace admin {
@@ -30,7 +30,7 @@ constexpr std::size_t kHeadersSearchedMax = 1000;  // By one request.
 constexpr std::uint64_t kPreviewedBytes = 256u << 10;
 
 json::object QuarantinedJson(const queue::QueuedMail& mail, const std::string& account) {
-  const auto verdict = mail::ReadVerdict(mail::FindVerdict(mail.envelope.fields));
+  const auto verdict = mail::StoredVerdicts(mail.envelope.fields, mail.envelope.id).ShownTo(account);
   return {{"id", mail.id.ToString()},
           {"address", JsonText(account)},
           {"sender", JsonText(mail.envelope.sender)},

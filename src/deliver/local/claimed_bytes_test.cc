@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "async/side_by_side.h"
+#include "deliver/copy_delivery.h"
 #include "deliver/local/local_courier.h"
 #include "deliver/testing.h"
 #include "gateway/sharing.h"
@@ -95,16 +96,21 @@ TEST_F(ClaimedBytesTest, AnInboxAPersonalVerdictAndASentCopyShareOneMessage) {
                                          {.address = std::string(kBob)},
                                          {.address = std::string(kCarol), .role = mail::Role::kTeamSentCopy}}};
   envelope.auth_account = kAlice;
-  envelope.fields = mail::MakeVerdictFields({.score = 0, .cls = mail::Class::kNormal, .reasons = {}}, 5);
-  envelope.fields += mail::MakePersonalField(envelope.id, std::vector{std::string(kBob)},
-                                             {.score = 9, .cls = mail::Class::kSuspect, .reasons = {}}, 5);
+  const mail::Verdict junk{.score = 9, .cls = mail::Class::kSuspect, .reasons = {}};
+  const mail::CopyVerdicts verdicts{.spam_from = 5,
+                                    .groups = {{{}, mail::MakeVerdictFields({}, 5), {std::string(kAlice)}},
+                                               {junk, mail::MakeVerdictFields(junk, 5), {std::string(kBob)}}},
+                                    .evidence = "some"};
+  const std::vector<mail::CopyReader> readers{{kAlice}, {kBob}};
+  envelope.fields = mail::FieldsForQueue("", envelope.id, verdicts, readers, envelope.cls);
   store::TestNode& node = bed_.node();
   node.Do(node.store().MakeSpecialMailboxes(node.Do(node.store().FindAccount(std::string(kBob))).id));
   node.Do(queue::EnqueueText(bed_.queue(), envelope, text));
   const std::uint64_t before = node.log().MailboxBytes();
   LocalCourier courier(bed_.queue(), bed_.mailboxes(), &node.clock(), {});
   std::vector<queue::RecipientOutcome> outcomes;
-  node.Run(courier.Deliver(bed_.NextClaim(), &outcomes));
+  const QueuedJudging judging{.queue = bed_.queue(), .account_of = std::identity()};
+  node.Run(DeliverByVerdict(&judging, &courier, bed_.NextClaim(), &outcomes));
 
   EXPECT_LT(node.log().MailboxBytes() - before, kRandomBytes * 5 / 4);
   for (const auto& [address, folder] : {std::pair(kAlice, "INBOX"), {kBob, "Junk"}, {kCarol, "Sent"}}) {

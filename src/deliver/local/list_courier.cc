@@ -15,7 +15,6 @@
 #include "mail/envelope/personal_verdict.h"
 #include "mail/header/header.h"
 #include "mail/header/submitted_field.h"
-#include "mail/header/verdict_fields.h"
 #include "queue/delivery_log.h"
 #include "routing/lookup.h"
 #include "routing/outside.h"
@@ -162,8 +161,9 @@ class ListCourier::Attempt {
                             .owner = came.owner};
     if (!is_own_mail) {
       envelope = came;
-      // As for mail that is released from quarantine, an approval takes away the marks of spam.
-      envelope.fields = mail::FieldsForClass(came.fields, is_approved_ ? mail::Class::kHeld : claim_.cls);
+      // The members are judged when they get their copies. An approval overrules the common verdict for them.
+      envelope.fields =
+          mail::FieldsForOthers(came.fields, is_approved_ ? mail::Approval::kApproved : mail::Approval::kNone);
     }
     envelope.cls = is_approved_ ? mail::Class::kNormal : ClassOfOnwardMail(claim_);
     const std::string bounce_address = accounts::BounceAddressOf(list.address, list.row);

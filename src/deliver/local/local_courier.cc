@@ -145,7 +145,7 @@ async::Task<void> LocalCourier::Deliver(queue::Claim claim, std::vector<queue::R
   }
   LocalClaim local{std::move(claim), &bytes, invitation.get()};
   if (recorder_) local.records = recorder_(local.envelope);
-  co_await DeliverByVerdict(std::move(local), outcomes);
+  co_await DeliverByClass(std::move(local), outcomes);
 }
 
 std::size_t LocalCourier::CountCopies(const queue::Claim& claim) const {
@@ -156,26 +156,9 @@ std::size_t LocalCourier::CountCopies(const queue::Claim& claim) const {
   return std::max(claim.recipients.size(), static_cast<std::size_t>(std::ranges::count_if(all, is_local)));
 }
 
-async::Task<void> LocalCourier::DeliverByVerdict(LocalClaim claim, std::vector<queue::RecipientOutcome>* outcomes) {
-  if (mail::HasPersonalVerdicts(claim.envelope.fields)) return DeliverPersonally(std::move(claim), outcomes);
+async::Task<void> LocalCourier::DeliverByClass(LocalClaim claim, std::vector<queue::RecipientOutcome>* outcomes) {
   if (claim.cls != mail::Class::kSuspect || !tables_) return DeliverAlike(std::move(claim), outcomes);
   return DeliverJunk(std::move(claim), outcomes);
-}
-
-async::Task<void> LocalCourier::DeliverPersonally(LocalClaim claim, std::vector<queue::RecipientOutcome>* outcomes) {
-  const mail::Envelope& envelope = claim.envelope;
-  std::map<mail::PersonalFields, std::vector<std::uint32_t>> groups;
-  for (const std::uint32_t recipient : claim.recipients) {
-    const std::string account = AccountOf(envelope.recipients[recipient].address);
-    groups[mail::FieldsForAccount(envelope.fields, envelope.id, account)].push_back(recipient);
-  }
-  for (auto& [own, recipients] : groups) {
-    LocalClaim part = claim;
-    part.recipients = std::move(recipients);
-    part.envelope.fields = own.fields;
-    if (own.is_junk) part.cls = mail::Class::kSuspect;
-    co_await DeliverByVerdict(std::move(part), outcomes);
-  }
 }
 
 async::Task<void> LocalCourier::DeliverJunk(LocalClaim claim, std::vector<queue::RecipientOutcome>* outcomes) {
@@ -481,8 +464,9 @@ async::Task<queue::RecipientOutcome> LocalCourier::DeliverToAll(const LocalClaim
     if (destination.is_discard()) {
       outcomes.push_back(
           queue::RecipientOutcome::Own(recipient, queue::Outcome::kDelivered, "2.0.0", "discarded by an alias"));
-    } else if (!destination.is_local() || MayHaveScripts(*claim, destination.account, address)) {
-      // Scripts need a recipient of their own in the queue, for their outcome and for the mail that they cause.
+    } else if (!destination.is_local() || MayHaveScripts(*claim, destination.account, address) ||
+               mail::HasPersonalVerdicts(claim->envelope.fields)) {
+      // Scripts and verdicts need a recipient of their own in the queue, for their outcome and for the mail they cause.
       elsewhere.push_back(destination);
     } else {
       stops_of[mailboxes_->PartitionOf(destination.account)].push_back(
@@ -516,6 +500,7 @@ async::Task<base::Result<>> LocalCourier::SendOn(const LocalClaim* claim, std::u
   mail::Envelope envelope = claim->envelope;
   envelope.recipients.clear();
   envelope.cls = ClassOfOnwardMail(*claim);
+  mail::DropPersonalVerdict(&envelope);
   const std::string sent_to = mail::SentTo(before);
   const mail::Role role = mail::IsArchive(before.role) ? before.role : mail::Role::kAddressee;
   for (const routing::Destination& destination : destinations) {

@@ -112,9 +112,7 @@ class LocalCourier final : public Courier {
 
   // Also those that other attempts have delivered or will deliver: they share the same chunks.
   std::size_t CountCopies(const queue::Claim& claim) const;
-  async::Task<void> DeliverByVerdict(LocalClaim claim, std::vector<queue::RecipientOutcome>* outcomes);
-  // Each recipient gets the fields and the class of its own verdict.
-  async::Task<void> DeliverPersonally(LocalClaim claim, std::vector<queue::RecipientOutcome>* outcomes);
+  async::Task<void> DeliverByClass(LocalClaim claim, std::vector<queue::RecipientOutcome>* outcomes);
   // An archive's copy goes to its INBOX if the sender is on a blocklist.
   async::Task<void> DeliverJunk(LocalClaim claim, std::vector<queue::RecipientOutcome>* outcomes);
   // To all recipients of the claim, with its class.

@@ -15,6 +15,7 @@
 #include "deliver/local/script_sending.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
+#include "mail/envelope/personal_verdict.h"
 #include "mail/footer/footer.h"
 #include "mail/header/header.h"
 #include "routing/outside.h"
@@ -253,6 +254,7 @@ Task<Result<>> ScriptFollowUps::Redirect(std::uint8_t slot, std::vector<mail::Re
   queue::Notice notice{.envelope = claim.envelope};
   mail::Envelope& envelope = notice.envelope;
   envelope.cls = ClassOfOnwardMail(claim);
+  mail::DropPersonalVerdict(&envelope);
   envelope.fields += fmt::format("{}: {}\r\n", sieve::kRedirectedField, mail_->account);
   envelope.redirectors.push_back(mail_->account);
   envelope.owner = {evaluation_->job().account.id, mail_->account};

@@ -5,10 +5,8 @@
 #include <fmt/format.h>
 
 #include "mail/ascii.h"
-#include "mail/header/header.h"
 #include "mail/outside_mark.h"
 #include "mailboxes/ensure_folder.h"
-#include "sieve/reply_rules.h"
 
 namespace deliver {
 namespace {
@@ -22,11 +20,10 @@ void AddKeyword(std::string_view keyword, std::vector<store::Filing::Copy>* copi
 
 }  // namespace
 
-// Whoever gets the mail from a flooded account's rule is not flooded.
 WarnedFiling::WarnedFiling(std::string_view fields, bool is_marked_as_outside)
     : warnings_(mail::FindWarnings(fields)), is_marked_as_outside_(is_marked_as_outside) {
   const auto is_flood = [](const mail::Warning& warning) { return warning.reason == mail::kFloodReason; };
-  is_of_flood_ = std::erase_if(warnings_, is_flood) > 0 && !mail::FindHeader(fields, sieve::kRedirectedField);
+  is_of_flood_ = std::erase_if(warnings_, is_flood) > 0;
 }
 
 async::Task<base::Result<>> WarnedFiling::Apply(gateway::Client* client, store::AccountId account,

@@ -13,8 +13,8 @@
 #include "deliver/quarantine/release_address.h"
 #include "deliver/quarantine/time_of_day.h"
 #include "mail/ascii.h"
+#include "mail/envelope/personal_verdict.h"
 #include "mail/header/envelope_fields.h"
-#include "mail/header/verdict_fields.h"
 #include "mail/text/text.h"
 #include "queue/held_mail.h"
 #include "queue/own_mail.h"
@@ -201,7 +201,8 @@ async::Task<std::optional<DigestItem>> Digests::Describe(queue::QueuedMail mail,
     item.address = mail::DecodeHeaderText(author.mailbox.value_or("") + "@" + author.host.value_or(""));
   }
   item.subject = mail::DecodeHeaderText(fields.subject.value_or(""));
-  item.why = WhyHeld(mail::ReadVerdict(mail::FindVerdict(mail.envelope.fields)).value_or(mail::Verdict()));
+  item.why =
+      WhyHeld(mail::StoredVerdicts(mail.envelope.fields, mail.envelope.id).ShownTo(account).value_or(mail::Verdict()));
   ReleaseName name{.mail = mail.id, .recipient = recipient, .proof = {}};
   name.proof = ProofOf(world_.key->bytes(), name, mail.envelope.id, mail.recipients[recipient].address);
   item.release_address = name.ToString() + account.substr(account.rfind('@'));

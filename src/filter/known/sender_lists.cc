@@ -180,17 +180,21 @@ std::vector<SenderLists::Entry> SenderLists::List(std::optional<std::string_view
 }
 
 std::optional<Opinion> SenderLists::Find(std::string_view user, std::string_view address, const RowFinder& rows) const {
-  const auto senders = users_.find(user);
   std::optional<Opinion> opinion;
   ForEachName(address, [&](std::string_view name) {
-    if (rows && !user.empty()) opinion = rows(user, name);
-    if (!opinion && senders != users_.end()) {
-      const auto found = senders->second.find(name);
-      if (found != senders->second.end()) opinion = found->second;
-    }
+    opinion = FindExactly(user, name, rows);
     return opinion.has_value();
   });
   return opinion;
+}
+
+std::optional<Opinion> SenderLists::FindExactly(std::string_view user, std::string_view name,
+                                                const RowFinder& rows) const {
+  if (const auto of_row = rows && !user.empty() ? rows(user, name) : std::nullopt) return of_row;
+  const auto senders = users_.find(user);
+  if (senders == users_.end()) return std::nullopt;
+  const auto found = senders->second.find(name);
+  return found == senders->second.end() ? std::nullopt : std::optional(found->second);
 }
 
 // ---- Rows ----

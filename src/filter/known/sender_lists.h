@@ -68,6 +68,9 @@ class SenderLists {
   using RowFinder = std::function<std::optional<Opinion>(std::string_view account, std::string_view sender)>;
   // By the nearest entry or row for the address. Nothing: this user has not said.
   std::optional<Opinion> Find(std::string_view user, std::string_view address, const RowFinder& rows = nullptr) const;
+  // By the entry or row for exactly this address or domain.
+  std::optional<Opinion> FindExactly(std::string_view user, std::string_view name, const RowFinder& rows) const;
+  bool HasEntriesOfUsers() const { return users_.size() > users_.count(""); }
   bool is_empty() const { return size_ == 0; }
 
  private:

@@ -65,6 +65,7 @@ struct Classifier::State {
 
   struct Mail {
     FoundFeatures features;
+    std::vector<std::uint32_t> own;  // The words, hashed for its user. Empty: the user teaches nothing.
     GeneralFeatures general;
     ReportedMail reported;
     double signal_points = 0;
@@ -74,9 +75,11 @@ struct Classifier::State {
   Mail Look(const Sample& sample, Purpose purpose) const;
   // The same for who asks what was said of it.
   Mail LookClosely(const Sample& sample) const;
-  Opinion Judge(const Mail& mail) const;
+  void SetUser(std::string_view user, Purpose purpose, Mail* mail) const;
+  // `near`: the reports that may be like the mail.
+  Opinion Judge(const Mail& mail, CommonPoints common, std::span<const std::size_t> near) const;
   double Learn(const Mail& mail, bool is_spam, double trust);
-  double Score(const Mail& mail) const { return ScoreForAll(mail) + own.Score(mail.features.own); }
+  double Score(const Mail& mail) const { return ScoreForAll(mail) + own.Score(mail.own); }
   // Log-odds, without what its user alone has taught.
   double ScoreForAll(const Mail& mail) const;
   double GeneralPoints(const Mail& mail) const {
@@ -85,8 +88,9 @@ struct Classifier::State {
   double SitePoints(const Mail& mail) const {
     return proven.in_use == nullptr ? 0 : proven.in_use->Points(mail.features.all);
   }
+  CommonPoints CommonPointsOf(const Mail& mail) const { return {GeneralPoints(mail), SitePoints(mail)}; }
   // Without what was reported.
-  Opinion OpinionOf(const Mail& mail) const;
+  Opinion OpinionOf(const Mail& mail, CommonPoints common) const;
   // 0 to 1: how much the site's learner is heard.
   double SiteVoice() const;
   // The log-odds that a label says spam.
@@ -117,7 +121,21 @@ Classifier::Classifier(Classifier&&) noexcept = default;
 Classifier& Classifier::operator=(Classifier&&) noexcept = default;
 
 Opinion Classifier::Judge(const Sample& sample) const {
-  return state_->Judge(state_->Look(sample, State::Purpose::kJudge));
+  const std::string user(sample.user);
+  return JudgeFor({&user, 1}, sample).of_users.front();
+}
+
+Opinions Classifier::JudgeFor(std::span<const std::string> users, const Sample& sample,
+                              std::optional<CommonPoints> earlier) const {
+  State::Mail mail = state_->Look(sample, State::Purpose::kJudge);
+  const std::vector<std::size_t> near = state_->reports.FindNear(mail.reported);
+  Opinions opinions{.common = earlier ? *earlier : state_->CommonPointsOf(mail), .of_users = {}};
+  opinions.of_users.reserve(users.size());
+  for (const std::string& user : users) {
+    state_->SetUser(user, State::Purpose::kJudge, &mail);
+    opinions.of_users.push_back(state_->Judge(mail, opinions.common, near));
+  }
+  return opinions;
 }
 
 double Classifier::Score(const Sample& sample) const {
@@ -133,7 +151,7 @@ bool Classifier::LearnKept(const Sample& sample) {
   // Many leave spam in their inbox; whoever reports it has looked at it.
   const Echo echo = state_->reports.Hear(mail.reported);
   if (echo.own.value_or(echo.others_spam > echo.others_good)) return false;
-  mail.features.own.clear();
+  mail.own.clear();
   state_->Learn(mail, false, kTrustInKept);
   return true;
 }
@@ -141,7 +159,7 @@ bool Classifier::LearnKept(const Sample& sample) {
 Lesson Classifier::Teach(const Sample& sample, bool is_spam) {
   const State::Mail mail = state_->LookClosely(sample);
   const Echo echo = state_->reports.Hear(mail.reported);
-  const double points = state_->OpinionOf(mail).points;
+  const double points = state_->OpinionOf(mail, state_->CommonPointsOf(mail)).points;
   if (echo.same_mail == is_spam) return {.is_new = false, .trust = 0, .score_before = points};
   const Lesson lesson{.trust = state_->reports.TrustIn(mail.reported, is_spam, echo), .score_before = points};
   state_->Learn(mail, is_spam, lesson.trust);
@@ -257,20 +275,25 @@ Classifier::State::Mail Classifier::State::Look(const Sample& sample, Purpose pu
   std::optional<MailText> parsed;
   const MailText& text = sample.text != nullptr ? *sample.text : parsed.emplace(ReadExcerpt(sample.message));
   const bool learns = purpose == Purpose::kLearn;
-  const bool is_personal = (learns || own.is_taught()) && sample.user != mail::kSpamTrapAccount;
-  const std::string_view user = is_personal ? sample.user : std::string_view();
 
   Mail mail{};
   mail.signal_points = sample.signal_points;
   mail.reported.sketch = SketchOfMail(text, seed);
-  if (learns || proven.in_use != nullptr || !user.empty() || reports.size() > 0) {
-    mail.features = FindFeatures(text, user, seed);
+  if (learns || proven.in_use != nullptr || own.is_taught() || reports.size() > 0) {
+    mail.features = FindFeatures(text, seed);
     mail.reported.raw_sketch = learn::SketchOf(mail.features.all.Of(kTextWords));
     AddFacts(sample.facts, seed, &mail.features.all);
   }
   if (general_model != nullptr) mail.general = FindGeneralFeatures(text);
-  mail.reported.user = ReporterNumber(sample.user, seed);
+  SetUser(sample.user, purpose, &mail);
   return mail;
+}
+
+void Classifier::State::SetUser(std::string_view user, Purpose purpose, Mail* mail) const {
+  const bool is_personal =
+      (purpose == Purpose::kLearn || own.is_taught()) && !user.empty() && user != mail::kSpamTrapAccount;
+  mail->own = is_personal ? OwnFeaturesOf(mail->features.words, user, seed) : std::vector<std::uint32_t>();
+  mail->reported.user = ReporterNumber(user, seed);
 }
 
 Classifier::State::Mail Classifier::State::LookClosely(const Sample& sample) const {
@@ -279,18 +302,18 @@ Classifier::State::Mail Classifier::State::LookClosely(const Sample& sample) con
   return mail;
 }
 
-Opinion Classifier::State::Judge(const Mail& mail) const {
-  Opinion opinion = OpinionOf(mail);
+Opinion Classifier::State::Judge(const Mail& mail, CommonPoints common, std::span<const std::size_t> near) const {
+  Opinion opinion = OpinionOf(mail, common);
   opinion.sketch = mail.reported.sketch;
   if (reports.size() == 0) return opinion;
-  const Echo echo = reports.Hear(mail.reported);
+  const Echo echo = reports.Hear(mail.reported, near);
   opinion.reported = echo.Spam();
   // "Not spam" must work at once, also before a model that has learned it is in use.
   const double cleared =
       echo.own ? (*echo.own ? 0 : echo.own_likeness) : std::clamp(echo.others_good - echo.others_spam - 1, 0.0, 1.0);
   // Somebody else's label may be a slip. Where the site's other labels contradict it, it cancels the points of the
   // content, but does not outweigh the signals as well.
-  const double doubt = cleared > 0 && !echo.own ? std::clamp(SitePoints(mail), 0.0, -kPointsMin) : 0;
+  const double doubt = cleared > 0 && !echo.own ? std::clamp(common.of_site, 0.0, -kPointsMin) : 0;
   opinion.points = std::lerp(opinion.points, kPointsMin + doubt, cleared);
   opinion.points_if_trusted = std::lerp(opinion.points_if_trusted, kPointsMin, cleared);
   opinion.is_by_site = opinion.is_by_site || cleared > 0;
@@ -309,7 +332,7 @@ double Classifier::State::Learn(const Mail& mail, bool is_spam, double trust) {
       held_out.Remove(mail.features.all);
     }
   }
-  if (!mail.features.own.empty()) own.Learn(mail.features.own, ScoreForAll(mail), is_spam);
+  if (!mail.own.empty()) own.Learn(mail.own, ScoreForAll(mail), is_spam);
   return before;
 }
 
@@ -321,10 +344,10 @@ double Classifier::State::ScoreForAll(const Mail& mail) const {
   return std::lerp(base_rate + general, learned + GeneralShare(general), heard);
 }
 
-Opinion Classifier::State::OpinionOf(const Mail& mail) const {
-  const double general = GeneralPoints(mail);
-  const double of_site = SitePoints(mail);
-  const double of_user = OwnPoints(own.Score(mail.features.own));
+Opinion Classifier::State::OpinionOf(const Mail& mail, CommonPoints common) const {
+  const double general = common.general;
+  const double of_site = common.of_site;
+  const double of_user = OwnPoints(own.Score(mail.own));
   const auto with = [&](double added) {
     return std::clamp(general + added + of_user, std::min(general, kPointsMin), std::max(general, kPointsMax));
   };

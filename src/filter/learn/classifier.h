@@ -13,7 +13,10 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <tuple>
+#include <vector>
 
+#include "base/fields.h"
 #include "base/result.h"
 #include "filter/learn/sketch.h"
 
@@ -50,6 +53,19 @@ struct Opinion {
   Sketch sketch = {};
 };
 
+// The points of a mail's content by the models that all users share.
+struct CommonPoints {
+  double general = 0;
+  double of_site = 0;
+
+  friend auto Fields(base::Of<CommonPoints> auto& v) { return std::tie(v.general, v.of_site); }
+};
+
+struct Opinions {
+  CommonPoints common;
+  std::vector<Opinion> of_users;
+};
+
 // What came of a label.
 struct Lesson {
   bool is_new = true;       // False: the same had been said of this mail; nothing was learned again.
@@ -74,6 +90,10 @@ class Classifier {
   Classifier& operator=(Classifier&&) noexcept;
 
   Opinion Judge(const Sample& sample) const;
+  // Reads the mail once, and returns an opinion for each of `users`, which take the place of Sample::user. `earlier`
+  // are the common points from an earlier call for the same mail, whose header may have changed since.
+  Opinions JudgeFor(std::span<const std::string> users, const Sample& sample,
+                    std::optional<CommonPoints> earlier = std::nullopt) const;
   // By all that was learned, proven or not: the natural logarithm of the odds that the mail is spam. 0 is even, and 4.6
   // is 99 %. No verdict depends on it.
   double Score(const Sample& sample) const;

@@ -204,7 +204,7 @@ TEST(ProvenModels, TheGoldenOnesAreRead) {
   EXPECT_TRUE(proven->is_paused);
   EXPECT_EQ(proven->latest.spam, 20u);
   EXPECT_EQ(proven->in_use->number, 2u);
-  const Features loans = FindFeatures(ReadMail("Subject: loans\r\n\r\ncheap loans"), {}, 7).all;
+  const Features loans = FindFeatures(ReadMail("Subject: loans\r\n\r\ncheap loans"), 7).all;
   EXPECT_GT(proven->in_use->Points(loans), 6);
   EXPECT_LT(proven->previous->ScoreOf(loans).total, proven->in_use->ScoreOf(loans).total);
 }

@@ -67,11 +67,11 @@ Reporter Echo::reporter() const {
   return has_hit_spam_trap ? Reporter::kSpamTrap : Reporter::kOthers;
 }
 
-Echo Reports::Hear(const ReportedMail& asked) const {
+Echo Reports::Hear(const ReportedMail& asked, std::span<const std::size_t> near) const {
   const bool is_nobodys = asked.user == ReportedMail::kOperator && asked.mail == 0;
   Echo echo;
   std::vector<Voice> voices;
-  for (const std::size_t at : FindNear(asked)) {
+  for (const std::size_t at : near) {
     const Report& report = reports_[at];
     const double weight = Weight(asked, report.of);
     if (weight == 0) continue;

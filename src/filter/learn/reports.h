@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "base/bytes.h"
@@ -52,8 +53,11 @@ class Reports {
  public:
   static constexpr std::size_t kMax = 4096;
 
-  // Linear in how many there are: about 1 ns each.
-  Echo Hear(const ReportedMail& asked) const;
+  // Returns the places of all reports that may be like the mail, the newest first. Takes about 1 ns a report.
+  std::vector<std::size_t> FindNear(const ReportedMail& mail) const;
+  // `near` is the result of FindNear(), which is the same for all users.
+  Echo Hear(const ReportedMail& asked, std::span<const std::size_t> near) const;
+  Echo Hear(const ReportedMail& asked) const { return Hear(asked, FindNear(asked)); }
   // How much the user's word that a mail is spam, or good, counts for others (0 to 1), by what they said of like mail
   // and, where they said nothing, by how often they agreed with him before.
   double TrustIn(const ReportedMail& mail, bool is_spam, const Echo& echo) const;
@@ -76,8 +80,6 @@ class Reports {
     Standing standing = Standing::kAlone;
   };
 
-  // The places of all that may be like it, the newest first.
-  std::vector<std::size_t> FindNear(const ReportedMail& mail) const;
   // The place of a report of the spam traps that has to make room for this mail, if they have their share.
   std::optional<std::size_t> FindDisplaced(const ReportedMail& mail) const;
   // Over one, or behind the last.

@@ -12,7 +12,7 @@ namespace filter::learn {
 inline Comparison ProveAndUse(Classifier* classifier, const std::vector<std::string>& reference_mail = {}) {
   Reference reference;
   for (const std::string& message : reference_mail) {
-    reference.Add({.features = FindFeatures(ReadMail(message), {}, classifier->seed()).all});
+    reference.Add({.features = FindFeatures(ReadMail(message), classifier->seed()).all});
   }
   classifier->Use(Prove(classifier->training(), {.reference = &reference}, classifier->proven()));
   return classifier->proven().latest;

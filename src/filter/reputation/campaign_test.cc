@@ -26,6 +26,11 @@ std::string ParcelCopy(int number, const std::string& fields = "") {
       .text;
 }
 
+// For a stranger and for alice.
+std::vector<Acquaintance> OfTrustedSender() {
+  return {2, Acquaintance{.is_trusted = true}};
+}
+
 class FindingsStep final : public Step {
  public:
   explicit FindingsStep(Findings findings) : findings_(std::move(findings)) {}
@@ -81,7 +86,7 @@ TEST_F(CampaignVerdict, IsSuspectUnlessTheOperatorHasChosenOtherwise) {
       {{.reasons = {{"program_attached", 21, ""}}}, mail::Class::kHeld},
       {{.reasons = {{"our_printer", -10, ""}}, .points_of_rules = -10}, mail::Class::kNormal},
       {{.reasons = {{"dns_list", -5, ""}}}, mail::Class::kNormal},
-      {{.is_sender_trusted = true}, mail::Class::kNormal},
+      {{.acquaintances = OfTrustedSender()}, mail::Class::kNormal},
   };
   for (const auto& row : rows) {
     const mail::Verdict verdict = Judge(row.found);
@@ -111,7 +116,8 @@ TEST_F(CampaignVerdict, DoesNotCountAgainstALoggedInUserOrABounce) {
 
 TEST_F(CampaignVerdict, OfTheRecipientsOwnReportCountsAgainstATrustedSender) {
   Report("alice@example.test");
-  EXPECT_EQ(Judge({.reasons = {{"good_reputation", -2, ""}}, .is_sender_trusted = true}).cls, mail::Class::kSuspect);
+  EXPECT_EQ(Judge({.reasons = {{"good_reputation", -2, ""}}, .acquaintances = OfTrustedSender()}).cls,
+            mail::Class::kSuspect);
 }
 
 TEST_F(CampaignVerdict, GivesTheClientNoBadReputation) {
@@ -121,7 +127,7 @@ TEST_F(CampaignVerdict, GivesTheClientNoBadReputation) {
 }
 
 TEST_F(CampaignVerdict, IsRememberedOnlyWhereACampaignWouldChangeIt) {
-  Judge({.is_sender_trusted = true});
+  Judge({.acquaintances = OfTrustedSender()});
   Judge({.reasons = {{"our_printer", -10, ""}}, .points_of_rules = -10});
   Judge({.reasons = {{"program_attached", 7, ""}}});
   arrival_.is_trial = true;

@@ -72,6 +72,10 @@ std::string AuthorIn(std::string_view header) {
   return CanonicalAddress(typed.ToString());
 }
 
+std::array<std::string, 2> SenderAddressesOf(std::string_view header, std::string_view sender) {
+  return {AuthorIn(header), CanonicalAddress(sender)};
+}
+
 Identity AuthorOf(const Mail& mail) {
   Identity author{.address = AuthorIn(mail.header())};
   author.is_proven = IsProven(author.domain(), mail.known);

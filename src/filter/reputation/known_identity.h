@@ -6,18 +6,12 @@
 #include <string_view>
 #include <vector>
 
+#include "filter/reputation/sender_facts.h"
 #include "filter/sender/authentication_results.h"
 #include "filter/step.h"
 #include "mail/address/address_domain.h"
 
 namespace filter {
-
-struct Identity {
-  std::string address{};   // As mail::Address::CanonicalKey(); empty: there is none, or there are several.
-  bool is_proven = false;  // SPF vouches for its domain, or a signature for an author's.
-
-  std::string_view domain() const { return mail::DomainOf(address); }
-};
 
 // The address in the From field, as in Identity.
 std::string AuthorIn(std::string_view header);
@@ -30,7 +24,6 @@ Identity EnvelopeSenderOf(const Mail& mail);  // That of MAIL FROM, which stays 
 // because a forger could pick one whose name servers are broken.
 bool IsUnchecked(std::string_view domain, const Findings& known);
 
-using Identities = std::array<Identity, 2>;  // The author, then the envelope sender.
 inline Identities SendersOf(const Mail& mail) {
   return {AuthorOf(mail), EnvelopeSenderOf(mail)};
 }
@@ -43,6 +36,9 @@ std::string ProvenDomainOfKept(std::string_view message);
 // The domains in one property of the results by which a method has passed.
 std::vector<std::string> PassedDomains(const sender::AuthenticationResults& results, std::string_view method,
                                        std::string_view name);
+
+// Returns the author and the envelope sender, canonical or empty, whether or not they are proven.
+std::array<std::string, 2> SenderAddressesOf(std::string_view header, std::string_view sender);
 
 // An address in the form that is remembered.
 std::string CanonicalAddress(std::string_view address);

@@ -5,8 +5,6 @@
 #include <map>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/checked_clock.h"
 #include "filter/client_address.h"
 #include "filter/impersonation/parties.h"
@@ -27,21 +25,11 @@ namespace {
 using known::Opinion;
 using known::Origin;
 
-constexpr std::string_view kCorrespondent = "correspondent";
-constexpr std::string_view kGoodSender = "good_sender";
-constexpr std::string_view kBadSender = "bad_sender";
-constexpr std::string_view kUnprovenSender = "good_sender_unproven";
-constexpr std::string_view kGoodReputation = "good_reputation";
-constexpr std::string_view kBadReputation = "bad_reputation";
 constexpr std::string_view kDnsList = "dns_list";
 // What we say ourselves teaches us nothing.
-constexpr std::array kOurs{kCorrespondent, kGoodSender, kBadSender, kGoodReputation, kBadReputation};
+constexpr std::array kOurs{kCorrespondentReason, kGoodSenderReason, kBadSenderReason, kGoodReputationReason,
+                           kBadReputationReason};
 
-constexpr double kPointsOfFriends = -4;
-constexpr double kPointsOfGood = -20;
-// More than what may speak for a bad sender: the filter's `looks_good`, and a good reputation.
-constexpr double kPointsOfBadAboveSuspect = 6;
-constexpr double kPointsLeast = 0.5;
 constexpr double kPointsOfSuspects = 2.5;
 
 constexpr float kWeightOfVerdict = 1;
@@ -68,6 +56,11 @@ bool MayBeForged(const Mail& mail, const Identities& senders) {
          !sender::IsWithin(senders.back().domain(), senders.front().domain());
 }
 
+ReputationPoints PointsOfStanding(const known::Standing& standing) {
+  const float all = standing.good + standing.bad;
+  return {standing.Points(), all > 0 ? static_cast<std::uint32_t>(std::lround(100 * standing.bad / all)) : 0};
+}
+
 }  // namespace
 
 bool IsOfKnownSenders(std::string_view reason) {
@@ -84,43 +77,72 @@ KnownSenders::KnownSenders(const base::Clock* clock, known::AccountNames names)
 
 // ---- Mail from strangers ----
 
-void KnownSenders::LookAt(const Mail& mail, double suspect_from, Findings* findings) const {
-  const Identities senders = SendersOf(mail);
-  const Identity& author = senders.front();
+void KnownSenders::LookAt(const Mail& mail, Findings* findings) const {
   const auto hold = lock_.ToRead();
-  AddOpinion(mail, senders, suspect_from, findings);
-  if (2 * CountFriends(mail, author) >= std::max<std::size_t>(mail.accounts.size(), 1)) {
-    findings->Add(kCorrespondent, kPointsOfFriends,
-                  fmt::format("the recipient has written to or saved {}", author.address));
-    findings->is_sender_known = true;
-  }
-  AddRelay(mail, senders, findings);
-  if (mail.known.program) {
-    const bool is_excused = findings->relay == Relay::kSealer || IsUnchecked(author.domain(), mail.known);
-    const Identity vouched{.address = author.address, .is_proven = author.is_proven || is_excused};
-    findings->is_known_to_a_recipient = IsKnownToAny({vouched, senders.back()}, mail.accounts);
-  }
+  const SenderFacts& facts =
+      findings->senders.emplace(mail.known.senders ? *mail.known.senders : FactsOf(mail, findings));
+  findings->acquaintances.reserve(mail.accounts.size() + 1);
+  findings->acquaintances.push_back(AcquaintanceOf({}, facts));
+  for (const std::string& account : mail.accounts) findings->acquaintances.push_back(AcquaintanceOf(account, facts));
+}
+
+SenderFacts KnownSenders::FactsOf(const Mail& mail, Findings* findings) const {
+  SenderFacts facts{.senders = SendersOf(mail)};
+  const Identities& senders = facts.senders;
+  facts.may_be_forged = MayBeForged(mail, senders);
+  AddRelays(mail, &facts, findings);
+  facts.is_program_excused = mail.known.program && (senders.front().is_proven || facts.is_sealed ||
+                                                    IsUnchecked(senders.front().domain(), mail.known));
   const std::string& domain = findings->proven_domain.emplace(ReputationNameOf(senders));
   const Origin origin =
       IsFromSharedServer(senders.back()) ? Origin{.domain = domain} : OriginOf(mail.client_ip, mail.helo, domain);
-  known::Standing standing = reputation_.Of(origin, Now());
-  findings->is_sender_trusted = IsTrusted(senders, mail.accounts);
-  if (findings->is_sender_trusted) {
-    // Anybody who sends through the same provider can spoil the reputation of its servers.
-    const known::Standing of_domain = reputation_.Of({.domain = domain}, Now());
-    if (of_domain.Points() < standing.Points()) standing = of_domain;
-    if (standing.Points() > 0) return;
-  }
-  const double points = standing.Points();
-  if (std::abs(points) < kPointsLeast) return;
-  findings->Add(points > 0 ? kBadReputation : kGoodReputation, points,
-                fmt::format("{} % of recent mail from there was spam",
-                            std::lround(100 * standing.bad / (standing.good + standing.bad))));
+  facts.of_origin = PointsOfStanding(reputation_.Of(origin, Now()));
+  if (domain.empty()) return facts;
+  facts.of_domain = PointsOfStanding(reputation_.Of({.domain = domain}, Now()));
+  facts.has_good_record = known::HasGoodRecord(reputation_, domain, Now());
+  return facts;
 }
 
-bool KnownSenders::Trusts(const Identities& senders, std::span<const std::string> accounts) const {
+Acquaintance KnownSenders::AcquaintanceOf(std::string_view account, const SenderFacts& facts) const {
+  const auto& [author, envelope] = facts.senders;
+  Acquaintance known{.listed = FindFor(account, facts.senders), .is_correspondent = IsCorrespondent(account, author)};
+  known.is_trusted = facts.has_good_record || known.is_known();
+  known.may_send_programs = known.is_known();
+  if (facts.is_program_excused && !author.is_proven && !known.may_send_programs) {
+    const Identity excused{.address = author.address, .is_proven = true};
+    known.may_send_programs =
+        FindFor(account, {excused, envelope}) == Listed::kGood || IsCorrespondent(account, excused);
+  }
+  // An allowlisted envelope sender must not cover the forgery of an allowlisted author.
+  if (known.listed == Listed::kGood && facts.may_be_forged &&
+      FindFor(account, {author, Identity()}) == Listed::kUnproven)
+    known.listed = Listed::kUnproven;
+  const auto relay = std::ranges::find_if(facts.relays, [&](const Relay& one) {
+    const Identity proven{.address = one.address, .is_proven = true};
+    return FindFor(account, {proven, Identity()}) == Listed::kGood ||
+           (one.is_established_list && IsCorrespondent(account, proven));
+  });
+  if (relay != facts.relays.end()) known.relay = *relay;
+  return known;
+}
+
+bool KnownSenders::Trusts(const Identities& senders, std::string_view account) const {
   const auto hold = lock_.ToRead();
-  return IsTrusted(senders, accounts);
+  const std::string_view domain = ReputationNameOf(senders);
+  const bool has_good_record = !domain.empty() && known::HasGoodRecord(reputation_, domain, Now());
+  return AcquaintanceOf(account, {.senders = senders, .has_good_record = has_good_record}).is_trusted;
+}
+
+bool KnownSenders::MayHaveBlocklists() const {
+  return (may_have_rows_ && may_have_rows_()) || Reading([this] { return lists_.HasEntriesOfUsers(); });
+}
+
+bool KnownSenders::BlocksInside(std::string_view account, const std::string& sender) const {
+  if (account.empty() || sender == account) return false;
+  const auto hold = lock_.ToRead();
+  const bool is_colleague = mail::DomainOf(sender) == mail::DomainOf(account);
+  return (is_colleague ? lists_.FindExactly(account, sender, listed_rows_)
+                       : lists_.Find(account, sender, listed_rows_)) == Opinion::kBad;
 }
 
 bool KnownSenders::Allows(std::string_view account, const Identities& senders) const {
@@ -137,22 +159,9 @@ bool KnownSenders::IsSavedContact(std::string_view account, const Identity& auth
 }
 
 bool KnownSenders::IsCorrespondent(std::string_view account, const Identity& author) const {
+  if (account.empty()) return false;
   return (author.is_proven && correspondents_.Knows(names_.Of(account), author.address, Now())) ||
          IsSavedContact(account, author);
-}
-
-bool KnownSenders::IsTrusted(const Identities& senders, std::span<const std::string> accounts) const {
-  const std::string_view domain = ReputationNameOf(senders);
-  if (domain.empty()) return false;
-  return known::HasGoodRecord(reputation_, domain, Now()) || IsKnownToAny(senders, accounts);
-}
-
-// One recipient who knows the sender is enough: a mail has one verdict, and that recipient must not lose it.
-bool KnownSenders::IsKnownToAny(const Identities& senders, std::span<const std::string> accounts) const {
-  if (accounts.empty()) return FindFor({}, senders) == Listed::kGood;
-  return std::ranges::any_of(accounts, [&](const std::string& account) {
-    return FindFor(account, senders) == Listed::kGood || IsCorrespondent(account, senders.front());
-  });
 }
 
 void KnownSenders::CountReporter(std::string_view message, std::string_view account) {
@@ -163,39 +172,7 @@ void KnownSenders::CountReporter(std::string_view message, std::string_view acco
   for (const std::string& name : report.names) TakeAndEcho(fact::Outcome{{.domain = name}, true, report.weight});
 }
 
-// Of several recipients half must know him.
-std::size_t KnownSenders::CountFriends(const Mail& mail, const Identity& author) const {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      mail.accounts, [&](const std::string& account) { return IsCorrespondent(account, author); }));
-}
-
-// A mail has one class for all its recipients: half must call its sender good, or all of them bad.
-void KnownSenders::AddOpinion(const Mail& mail, const Identities& senders, double suspect_from,
-                              Findings* findings) const {
-  const std::size_t all = std::max<std::size_t>(mail.accounts.size(), 1);
-  std::array<std::size_t, 4> counts{};
-  for (std::size_t i = 0; i < all; ++i) {
-    const std::string_view account = i < mail.accounts.size() ? mail.accounts[i] : std::string_view();
-    Listed listed = FindFor(account, senders);
-    // An allowlisted envelope sender must not cover the forgery of an allowlisted author.
-    if (listed == Listed::kGood && MayBeForged(mail, senders) &&
-        FindFor(account, {senders.front(), Identity()}) == Listed::kUnproven)
-      listed = Listed::kUnproven;
-    counts[static_cast<std::size_t>(listed)] += 1;
-  }
-  const auto count = [&counts](Listed listed) { return counts[static_cast<std::size_t>(listed)]; };
-  const std::string& name = senders.front().address.empty() ? senders.back().address : senders.front().address;
-  if (count(Listed::kBad) == all) {
-    findings->Add(kBadSender, suspect_from + kPointsOfBadAboveSuspect, name + " is on the blocklist");
-  } else if (2 * count(Listed::kGood) >= all) {
-    findings->Add(kGoodSender, kPointsOfGood, name + " is on the allowlist");
-    findings->is_sender_known = true;
-  } else if (2 * count(Listed::kUnproven) >= all) {
-    findings->Add(kUnprovenSender, 0, "it is on the allowlist, but neither SPF nor DKIM proves that it is " + name);
-  }
-}
-
-void KnownSenders::AddRelay(const Mail& mail, const Identities& senders, Findings* findings) const {
+void KnownSenders::AddRelays(const Mail& mail, SenderFacts* facts, Findings* findings) const {
   if (!mail.known.dmarc || mail.known.dmarc->state != sender::Dmarc::State::kFail) return;
   const auto points_of = [&mail](std::string_view name) {
     const auto found = std::ranges::find(mail.known.reasons, name, &mail::Reason::name);
@@ -205,19 +182,17 @@ void KnownSenders::AddRelay(const Mail& mail, const Identities& senders, Finding
   if (const std::string sealer = domain_lists_ ? FindVouchingSealer(mail, *domain_lists_) : ""; !sealer.empty()) {
     const double points = of_dmarc + points_of("spf_fail") + points_of("spf_softfail") + points_of("own_domain");
     findings->Add(kTrustedRelayReason, -points, "it passed DMARC at " + sealer);
-    findings->relay = Relay::kSealer;
-  } else if (const std::string relay = of_dmarc > 0 ? FindKnownRelay(mail, senders) : ""; !relay.empty()) {
-    findings->Add(kTrustedRelayReason, -of_dmarc, "it came through " + relay);
-    findings->relay = CameThrough(mail, relay) ? Relay::kKnown : Relay::kUnchecked;
+    facts->is_sealed = true;
+  } else if (of_dmarc > 0) {
+    facts->points_of_dmarc = of_dmarc;
+    facts->relays = FindRelays(mail, facts->senders);
   }
 }
 
-// The sender chooses these fields, so the address must be one that half of the recipients know. A single answer to a
+// The sender chooses these fields, so a relay counts only for the accounts that know its address. A single answer to a
 // stranger must not be enough, which is why a list also needs a good record.
-std::string KnownSenders::FindKnownRelay(const Mail& mail, const Identities& senders) const {
-  const auto is_half = [&mail](std::size_t count) {
-    return 2 * count >= std::max<std::size_t>(mail.accounts.size(), 1);
-  };
+std::vector<Relay> KnownSenders::FindRelays(const Mail& mail, const Identities& senders) const {
+  std::vector<Relay> found;
   const std::string list = ListAddressIn(mail.header());
   std::vector<std::string> relays{list, senders.back().address};
   for (Party& party : PartiesIn(mail.header(), "To", 1)) {
@@ -230,15 +205,12 @@ std::string KnownSenders::FindKnownRelay(const Mail& mail, const Identities& sen
     const bool is_proven = CameThrough(mail, relay);
     if (!is_proven && !IsUnchecked(mail::DomainOf(relay), mail.known)) continue;
     if (HasMailboxesOfMany(mail::DomainOf(relay))) continue;
-    const auto allows = [&](const std::string& account) {
-      return FindFor(account, {Identity{.address = relay, .is_proven = true}, Identity()}) == Listed::kGood;
-    };
-    if (is_half(static_cast<std::size_t>(std::ranges::count_if(mail.accounts, allows)))) return relay;
-    if (relay == list && is_half(CountFriends(mail, {.address = list, .is_proven = true})) &&
-        known::HasGoodRecord(reputation_, is_proven ? ReputationNameOf(senders) : ReputationNameOf(relay), Now()))
-      return relay;
+    const std::string_view name = is_proven ? ReputationNameOf(senders) : ReputationNameOf(relay);
+    found.push_back({.address = relay,
+                     .is_proven = is_proven,
+                     .is_established_list = relay == list && known::HasGoodRecord(reputation_, name, Now())});
   }
-  return {};
+  return found;
 }
 
 bool KnownSenders::HasMailboxesOfMany(std::string_view domain) const {
@@ -268,7 +240,7 @@ bool KnownSenders::IsSuspect(const Arrival& arrival) const {
 
 bool KnownSenders::IsGood(const Arrival& arrival) const {
   const auto hold = lock_.ToRead();
-  return reputation_.Of(OriginOf(arrival.client_ip, arrival.helo, {}), Now()).Points() <= -kPointsLeast;
+  return reputation_.Of(OriginOf(arrival.client_ip, arrival.helo, {}), Now()).Points() <= -kReputationPointsMin;
 }
 
 double KnownSenders::PointsOf(std::string_view client_ip) const {
@@ -276,16 +248,17 @@ double KnownSenders::PointsOf(std::string_view client_ip) const {
   return reputation_.Of(OriginOf(client_ip, {}, {}), Now()).Points();
 }
 
-void KnownSenders::Learn(const Mail& mail, const mail::Verdict& verdict, double suspect_from) {
+void KnownSenders::Learn(const Mail& mail, const mail::Verdict& verdict, double suspect_from,
+                         const std::string& account) {
   double score = verdict.score;
   for (const mail::Reason& reason : verdict.reasons) {
     if (IsOfKnownSenders(reason.name)) score -= reason.weight;
   }
   const bool is_spam = score >= suspect_from;
-  if (on_correspondent_ && !is_spam && verdict.cls == mail::Class::kKnown && SpeaksFor(verdict, kCorrespondent)) {
-    on_correspondent_(mail, verdict);
+  if (on_correspondent_ && !is_spam && verdict.cls == mail::Class::kKnown && SpeaksFor(verdict, kCorrespondentReason)) {
+    on_correspondent_(mail, verdict, account);
   }
-  const bool is_from_known_sender = SpeaksFor(verdict, kCorrespondent) || SpeaksFor(verdict, kGoodSender);
+  const bool is_from_known_sender = SpeaksFor(verdict, kCorrespondentReason) || SpeaksFor(verdict, kGoodSenderReason);
   if (!is_spam && !is_from_known_sender && score > suspect_from / 3) return;  // Nobody knows.
   const std::optional<std::string>& found = mail.known.proven_domain;
   const std::string domain = found ? *found : Reading([&] { return std::string(ReputationNameOf(SendersOf(mail))); });
@@ -527,7 +500,7 @@ void KnownSenders::Take(known::SenderLists lists) {
 
 // `find(address)` gives an opinion, if there is one.
 template <class Find>
-KnownSenders::Listed KnownSenders::Search(const Identities& senders, Find find) {
+Listed KnownSenders::Search(const Identities& senders, Find find) {
   Listed listed = Listed::kNot;
   for (const Identity& sender : senders) {
     const std::optional<Opinion> opinion = find(sender.address);
@@ -538,7 +511,7 @@ KnownSenders::Listed KnownSenders::Search(const Identities& senders, Find find) 
 }
 
 // What the user has said, else what was said for all, else what the files say.
-KnownSenders::Listed KnownSenders::FindFor(std::string_view user, const Identities& senders) const {
+Listed KnownSenders::FindFor(std::string_view user, const Identities& senders) const {
   const auto said_by = [this, &senders](std::string_view name) {
     return Search(senders, [&](const std::string& address) { return lists_.Find(name, address, listed_rows_); });
   };

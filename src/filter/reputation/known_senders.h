@@ -7,7 +7,6 @@
 #include <memory>
 #include <optional>
 #include <set>
-#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -67,10 +66,15 @@ class KnownSenders {
 
   // ---- Mail from strangers ----
 
-  // The reasons that speak for or against the sender; `suspect_from` is the score of Rules.
-  void LookAt(const Mail& mail, double suspect_from, Findings* findings) const;
-  // Findings::is_sender_trusted, for a mail of these senders to these accounts.
-  bool Trusts(const Identities& senders, std::span<const std::string> accounts) const;
+  // Fills Findings::senders, unless the mail has them already, and Findings::acquaintances.
+  void LookAt(const Mail& mail, Findings* findings) const;
+  // Returns Acquaintance::is_trusted for a mail of these senders. An empty account stands for a stranger.
+  bool Trusts(const Identities& senders, std::string_view account) const;
+  // Whether some account may have a blocklist.
+  bool MayHaveBlocklists() const;
+  // Whether the account's own list blocks the sender of a mail from within the site. An entry for the account's own
+  // address or domain does not, because people make such entries against forgeries.
+  bool BlocksInside(std::string_view account, const std::string& sender) const;
   // Whether one of them is proven, and is on the allowlist that applies to the account.
   bool Allows(std::string_view account, const Identities& senders) const;
   bool HasWrittenTo(std::string_view account, std::string_view address) const;
@@ -90,7 +94,8 @@ class KnownSenders {
   // What came lately from the client, from -2 (good mail) to 4 (spam); 0: too little is known.
   double PointsOf(std::string_view client_ip) const;
   // Spam counts against its origin. Other mail counts for it only if something vouches for the mail.
-  void Learn(const Mail& mail, const mail::Verdict& verdict, double suspect_from);
+  // `account` is the one whose verdict it is, or empty.
+  void Learn(const Mail& mail, const mail::Verdict& verdict, double suspect_from, const std::string& account = {});
   void LearnUnknownRecipient(const Arrival& arrival);
   // Somebody has said what a mail is that we have delivered: for all who learn from people. `message` is the mail as it
   // lies in a mailbox. `is_in_front` tells the servers that hand on mail from outside; null: there are none.
@@ -98,11 +103,10 @@ class KnownSenders {
                   const std::function<bool(const std::string& ip)>& is_in_front = nullptr);
   // The same for a mail that its user has read and kept, which counts less.
   void LearnKept(std::string_view message, const std::function<bool(const std::string& ip)>& is_in_front = nullptr);
+  using CorrespondentListener = std::function<void(const Mail&, const mail::Verdict&, const std::string& account)>;
   // Hears of each mail from a proven correspondent that would have passed on its own, on the thread that has judged it.
   // To be set before there are other threads.
-  void SetOnCorrespondent(std::function<void(const Mail&, const mail::Verdict&)> hear) {
-    on_correspondent_ = std::move(hear);
-  }
+  void SetOnCorrespondent(CorrespondentListener hear) { on_correspondent_ = std::move(hear); }
 
   // ---- Mail of our users: `spam` says how likely it is that, from 0 to 1 ----
 
@@ -141,8 +145,11 @@ class KnownSenders {
                   std::function<bool(std::string_view domain)> is_served);
   const known::SenderLists& lists() const { return lists_; }
   void SetLists(known::SenderLists lists);
-  // It is called on any thread. Before there are other threads.
-  void SetListedRows(known::SenderLists::RowFinder rows) { listed_rows_ = std::move(rows); }
+  // Both are called on any thread. To be set before there are other threads.
+  void SetListedRows(known::SenderLists::RowFinder rows, std::function<bool()> may_have_rows = nullptr) {
+    listed_rows_ = std::move(rows);
+    may_have_rows_ = std::move(may_have_rows);
+  }
 
   // ---- What is kept: by KnownKeeper ----
 
@@ -164,13 +171,11 @@ class KnownSenders {
   base::Result<std::optional<std::string>> Repeat(std::string_view bytes);
 
  private:
-  // Anybody can write a good sender's address: it counts when it is proven.
-  enum class Listed : std::uint8_t { kNot, kUnproven, kGood, kBad };
-
   known::Minute Now() const { return known::MinuteOf(clock_->WallNow()); }
-  void AddOpinion(const Mail& mail, const Identities& senders, double suspect_from, Findings* findings) const;
-  void AddRelay(const Mail& mail, const Identities& senders, Findings* findings) const;
-  std::string FindKnownRelay(const Mail& mail, const Identities& senders) const;
+  SenderFacts FactsOf(const Mail& mail, Findings* findings) const;
+  void AddRelays(const Mail& mail, SenderFacts* facts, Findings* findings) const;
+  std::vector<Relay> FindRelays(const Mail& mail, const Identities& senders) const;
+  Acquaintance AcquaintanceOf(std::string_view account, const SenderFacts& facts) const;
   bool HasMailboxesOfMany(std::string_view domain) const;
   bool IsShared(std::string_view domain) const;
   bool IsFromSharedServer(const Identity& envelope) const { return envelope.is_proven && IsShared(envelope.domain()); }
@@ -186,10 +191,7 @@ class KnownSenders {
   static Listed Search(const Identities& senders, Find find);
   Listed FindFor(std::string_view user, const Identities& senders) const;
   std::optional<known::Opinion> FindInFiles(const std::string& address) const;
-  bool IsTrusted(const Identities& senders, std::span<const std::string> accounts) const;
-  bool IsKnownToAny(const Identities& senders, std::span<const std::string> accounts) const;
   bool IsCorrespondent(std::string_view account, const Identity& author) const;
-  std::size_t CountFriends(const Mail& mail, const Identity& author) const;
   void LearnDelivered(std::string_view message, bool is_spam, float weight,
                       const std::function<bool(const std::string& ip)>& is_in_front);
   known::Minute CorrespondentUntil(std::string_view account, std::string_view address) const;
@@ -213,10 +215,11 @@ class KnownSenders {
   const base::Clock* clock_;
   known::AccountNames names_;
   std::function<void(std::string fact)> echo_;
-  std::function<void(const Mail&, const mail::Verdict&)> on_correspondent_;
+  CorrespondentListener on_correspondent_;
   CorrespondentStore* correspondent_store_ = nullptr;
   std::function<bool(std::string_view account, std::string_view address)> is_saved_;
   known::SenderLists::RowFinder listed_rows_;
+  std::function<bool()> may_have_rows_;
   base::ReadWriteLock lock_;  // Of all below; taken by the public calls.
   known::Correspondents correspondents_;
   known::Reputation reputation_;

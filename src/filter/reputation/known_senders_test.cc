@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "filter/filter.h"
+#include "filter/reputation/testing.h"
 #include "filter/steps/known_step.h"
 #include "filter/testing.h"
 
@@ -35,11 +36,7 @@ Mail ForgedMail() {
 class KnownSendersTest : public ::testing::Test {
  protected:
   std::string NamesFor(const Mail& mail) const { return Names(FindingsFor(mail)); }
-  Findings FindingsFor(const Mail& mail) const {
-    Findings findings;
-    senders_.LookAt(mail, kSuspectFrom, &findings);
-    return findings;
-  }
+  SenderFindings FindingsFor(const Mail& mail) const { return SenderFindingsOf(senders_, mail); }
   void Write(std::string_view account, std::string_view to, bool is_by_hand = true) {
     senders_.LearnSent({.account = account, .recipients = {to}}, 0, is_by_hand);
   }
@@ -59,7 +56,7 @@ class KnownSendersTest : public ::testing::Test {
 TEST_F(KnownSendersTest, WhomAUserHasWrittenToIsKnownToHim) {
   EXPECT_EQ(NamesFor(MailOfAnn()), "");
   Write(kAlice, "Ann@Remote.test");
-  const Findings findings = FindingsFor(MailOfAnn());
+  const SenderFindings findings = FindingsFor(MailOfAnn());
   EXPECT_EQ(Names(findings), "correspondent");
   EXPECT_TRUE(findings.is_sender_known);
   EXPECT_EQ(NamesFor(MailOfAnn({std::string(kBob)})), "");
@@ -92,10 +89,26 @@ TEST_F(KnownSendersTest, ACorrespondentWhoIsNotProvenIsNobody) {
   EXPECT_EQ(NamesFor(late), "");
 }
 
-TEST_F(KnownSendersTest, OfSeveralRecipientsHalfMustKnowTheSender) {
+TEST_F(KnownSendersTest, EachRecipientKnowsOnlyItsOwnCorrespondents) {
   Write(kAlice, "ann@remote.test");
-  EXPECT_EQ(NamesFor(MailOfAnn({std::string(kAlice), std::string(kBob)})), "correspondent");
-  EXPECT_EQ(NamesFor(MailOfAnn({std::string(kAlice), std::string(kBob), "carol@example.test"})), "");
+  const SenderFindings findings = FindingsFor(MailOfAnn({std::string(kAlice), std::string(kBob)}));
+  ASSERT_EQ(findings.acquaintances.size(), 3);
+  EXPECT_FALSE(findings.acquaintances[0].is_correspondent) << "a stranger";
+  EXPECT_TRUE(findings.acquaintances[1].is_correspondent);
+  EXPECT_FALSE(findings.acquaintances[2].is_correspondent);
+}
+
+TEST_F(KnownSendersTest, ABlockHoldsInsideTheSiteUnlessItIsOfTheOwnAddressOrDomain) {
+  List("", "carol@example.test", Opinion::kBad);
+  EXPECT_FALSE(senders_.MayHaveBlocklists());
+  for (const char* const sender : {"bob@example.test", "alice@example.test", "example.test", "other.test"})
+    List(kAlice, sender, Opinion::kBad);
+  EXPECT_TRUE(senders_.MayHaveBlocklists());
+  EXPECT_TRUE(senders_.BlocksInside(kAlice, "bob@example.test"));
+  EXPECT_TRUE(senders_.BlocksInside(kAlice, "dan@other.test"));
+  EXPECT_FALSE(senders_.BlocksInside(kAlice, "alice@example.test"));
+  EXPECT_FALSE(senders_.BlocksInside(kAlice, "carol@example.test"));
+  EXPECT_FALSE(senders_.BlocksInside(kBob, "dan@other.test"));
 }
 
 TEST_F(KnownSendersTest, AutomaticAnswersMakeNoFriends) {
@@ -105,10 +118,10 @@ TEST_F(KnownSendersTest, AutomaticAnswersMakeNoFriends) {
 
 TEST_F(KnownSendersTest, AGoodSenderCountsOnlyIfItIsProven) {
   List("", "remote.test", Opinion::kGood);
-  const Findings findings = FindingsFor(MailOfAnn());
+  const SenderFindings findings = FindingsFor(MailOfAnn());
   EXPECT_EQ(Names(findings), "good_sender");
   EXPECT_TRUE(findings.is_sender_known);
-  const Findings forged = FindingsFor(ForgedMail());
+  const SenderFindings forged = FindingsFor(ForgedMail());
   EXPECT_EQ(Names(forged), "good_sender_unproven");
   EXPECT_FALSE(forged.is_sender_known);
   EXPECT_EQ(forged.reasons.front().weight, 0);
@@ -142,7 +155,7 @@ TEST_F(KnownSendersTest, AGoodEnvelopeSenderCoversNoForgeryOfAGoodAuthor) {
 
 TEST_F(KnownSendersTest, ABadSenderGoesToJunkWhateverSpeaksForIt) {
   List(kAlice, "ann@remote.test", Opinion::kBad);
-  const Findings findings = FindingsFor(MailOfAnn());
+  const SenderFindings findings = FindingsFor(MailOfAnn());
   ASSERT_EQ(Names(findings), "bad_sender");
   EXPECT_GE(findings.reasons.front().weight, kSuspectFrom + 4 + 2);
   EXPECT_EQ(NamesFor(MailOfAnn({std::string(kBob)})), "");
@@ -224,7 +237,8 @@ TEST_F(KnownSendersTest, ADomainWithAGoodRecordVouchesForItsClientsButNotForItse
 
 TEST_F(KnownSendersTest, OnlyACorrespondentsMailThatWouldPassOnItsOwnIsOfferedAsGood) {
   std::vector<double> offered;
-  senders_.SetOnCorrespondent([&](const Mail&, const mail::Verdict& verdict) { offered.push_back(verdict.score); });
+  senders_.SetOnCorrespondent(
+      [&](const Mail&, const mail::Verdict& verdict, const std::string&) { offered.push_back(verdict.score); });
   const mail::Verdict verdicts[] = {{.score = 1, .cls = mail::Class::kKnown, .reasons = {{"correspondent", -4, ""}}},
                                     {.score = 3, .cls = mail::Class::kKnown, .reasons = {{"correspondent", -4, ""}}},
                                     {.score = -4, .cls = mail::Class::kHeld, .reasons = {{"correspondent", -4, ""}}},
@@ -304,12 +318,8 @@ TEST_F(KnownSendersTest, EachPartIsReadAsItWasWritten) {
     ASSERT_TRUE(other.Read(part, senders_.Write(part)).has_value());
     EXPECT_FALSE(other.Read(part, "damaged").has_value());
   }
-  Findings findings;
-  other.LookAt(MailOfAnn(), kSuspectFrom, &findings);
-  EXPECT_EQ(Names(findings), "correspondent");
-  findings = {};
-  other.LookAt(MailOfAnn({std::string(kBob)}), kSuspectFrom, &findings);
-  EXPECT_EQ(Names(findings), "bad_reputation");
+  EXPECT_EQ(Names(SenderFindingsOf(other, MailOfAnn())), "correspondent");
+  EXPECT_EQ(Names(SenderFindingsOf(other, MailOfAnn({std::string(kBob)}))), "bad_reputation");
 }
 
 // Says that SPF lets the client send.
@@ -327,7 +337,7 @@ TEST_F(KnownSendersTest, TheFilterGivesMailOfCorrespondentsTheClassKnown) {
   Write(kAlice, "ann@remote.test");
   asio::io_context context{1};
   Filter filter({.executor = context.get_executor(), .clock = &clock_, .senders = &senders_},
-                {.steps = {std::make_shared<PassStep>(), std::make_shared<KnownStep>(&senders_, kSuspectFrom)}});
+                {.steps = {std::make_shared<PassStep>(), std::make_shared<KnownStep>(&senders_)}});
   const auto inspection = filter.Inspect(
       {.client_ip = "192.0.2.7", .sender = "ann@remote.test", .recipients = {kAlice}, .accounts = {kAlice}});
   inspection->Add(OrderlyMail().text);

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "filter/reputation/known_senders.h"
+#include "filter/reputation/testing.h"
 #include "filter/testing.h"
 
 namespace filter {
@@ -24,11 +25,7 @@ class SenderTrust : public ::testing::Test {
            "\r\nReceived: from mx.remote.test (mx.remote.test [192.0.2.7]) by mx.example.test; now\r\n" +
            OrderlyMail().text;
   }
-  Findings FindingsFor(const Mail& mail) const {
-    Findings findings;
-    senders_.LookAt(mail, 6, &findings);
-    return findings;
-  }
+  SenderFindings FindingsFor(const Mail& mail) const { return SenderFindingsOf(senders_, mail); }
   bool IsTrusted(const Mail& mail = Newsletter()) const { return FindingsFor(mail).is_sender_trusted; }
   void EarnGoodRecord(int labels = 2) {
     for (int i = 0; i < labels; ++i) senders_.LearnLabel(Stored(), false);
@@ -59,13 +56,13 @@ TEST_F(SenderTrust, IsNotEarnedByALittleGoodMailAmongSpam) {
   EXPECT_FALSE(IsTrusted());
 }
 
-TEST_F(SenderTrust, IsGivenToACorrespondentOfAnyRecipient) {
+TEST_F(SenderTrust, IsGivenToACorrespondentOfTheReader) {
   senders_.LearnSent({.account = "alice@example.test", .recipients = {"ann@remote.test"}}, 0, true);
   for (int i = 0; i < 20; ++i) Report("bob@example.test");
-  const Findings findings = FindingsFor(Newsletter({"alice@example.test", "bob@example.test", "carol@example.test"}));
+  const SenderFindings findings = FindingsFor(Newsletter({"alice@example.test"}));
   EXPECT_TRUE(findings.is_sender_trusted);
-  EXPECT_EQ(Names(findings), "");
-  EXPECT_EQ(Names(FindingsFor(Newsletter())), "bad_reputation");
+  EXPECT_EQ(Names(findings), "correspondent");
+  EXPECT_EQ(Names(FindingsFor(Newsletter({"alice@example.test", "carol@example.test"}))), "bad_reputation");
 }
 
 TEST_F(SenderTrust, IsGivenToAnAllowlistedSenderWhoIsProven) {

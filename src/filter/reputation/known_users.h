@@ -38,6 +38,11 @@ class UserJudge final : public Judge {
   std::unique_ptr<Inspection> Inspect(const Arrival& arrival) override;
   void SeeUnknownRecipient(const Arrival& arrival) override;
   bool KnowsClient(std::string_view client_ip) const override { return world_.strangers->KnowsClient(client_ip); }
+  bool MayBlockUnfiltered() const override { return world_.strangers->MayBlockUnfiltered(); }
+  std::optional<mail::OwnVerdict> JudgeUnfiltered(std::string_view account,
+                                                  std::span<const std::string> senders) const override {
+    return world_.strangers->JudgeUnfiltered(account, senders);
+  }
   // Another server says so of a recipient of the account's mail.
   void SeeUnknownRecipientElsewhere(const std::string& account);
   async::Task<void> Stop() override;

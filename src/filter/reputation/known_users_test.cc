@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "async/testing.h"
+#include "filter/reputation/testing.h"
 
 namespace filter {
 namespace {
@@ -133,8 +134,7 @@ TEST_F(UserJudgeTest, ProgramsThatAnswerMakeNoFriends) {
     answer.text = "From: " + to + "\r\n\r\n";
     answer.header_bytes = answer.text.size();
     answer.known.spf = sender::Spf{.state = sender::Spf::State::kPass, .domain = "far.test"};
-    Findings findings;
-    senders_.LookAt(answer, 6, &findings);
+    const SenderFindings findings = SenderFindingsOf(senders_, answer);
     EXPECT_EQ(findings.is_sender_known, expected) << fields;
   }
 }

@@ -7,6 +7,7 @@
 
 #include "filter/filter.h"
 #include "filter/reputation/known_senders.h"
+#include "filter/reputation/testing.h"
 #include "filter/reputation/trusted_relay.h"
 #include "filter/signals/domain_lists.h"
 #include "filter/steps/known_step.h"
@@ -46,8 +47,7 @@ class SharedSenders : public ::testing::Test {
     return mail;
   }
   double PointsFor(const Mail& mail, std::string_view reason = kTrustedRelayReason) const {
-    Findings findings;
-    senders_.LookAt(mail, 6, &findings);
+    const SenderFindings findings = SenderFindingsOf(senders_, mail);
     const auto found = std::ranges::find(findings.reasons, reason, &mail::Reason::name);
     return found == findings.reasons.end() ? 0 : found->weight;
   }
@@ -161,7 +161,7 @@ TEST_F(SharedSenders, WhatOutweighsDmarcIsNotRefusedForIt) {
     const Mail mail = Relayed(envelope);
     asio::io_context context{1};
     Filter filter({.executor = context.get_executor(), .clock = &clock_},
-                  {.steps = {std::make_shared<RepeatingStep>(mail.known), std::make_shared<KnownStep>(&senders_, 6)},
+                  {.steps = {std::make_shared<RepeatingStep>(mail.known), std::make_shared<KnownStep>(&senders_)},
                    .enforces_dmarc = true});
     const auto inspection = filter.Inspect({.sender = envelope, .recipients = {"a@x.test"}, .accounts = {"a@x.test"}});
     inspection->Add(mail.text);

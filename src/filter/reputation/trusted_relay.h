@@ -13,9 +13,6 @@ namespace signals {
 class DomainLists;
 }
 
-// Its points cancel those of the failure. The author stays unverified.
-inline constexpr std::string_view kTrustedRelayReason = "trusted_relay";
-
 // The address in List-Post (RFC 2369 §3.4), canonical. Empty: there is none.
 std::string ListAddressIn(std::string_view header);
 

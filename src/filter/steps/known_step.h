@@ -11,18 +11,18 @@ namespace filter {
 
 class KnownStep final : public Step {
  public:
-  // `senders` is borrowed; `suspect_from` as in Rules.
-  KnownStep(const KnownSenders* senders, double suspect_from) : senders_(senders), suspect_from_(suspect_from) {}
+  // `senders` is borrowed.
+  explicit KnownStep(const KnownSenders* senders) : senders_(senders) {}
   std::string_view name() const override { return "known"; }
   Phase phase() const override { return Phase::kProven; }
+  bool reads_accounts() const override { return true; }
   async::Task<void> Look(const Mail* mail, net::Resolver*, Findings* findings) const override {
-    senders_->LookAt(*mail, suspect_from_, findings);
+    senders_->LookAt(*mail, findings);
     co_return;
   }
 
  private:
   const KnownSenders* senders_;
-  double suspect_from_;
 };
 
 }  // namespace filter

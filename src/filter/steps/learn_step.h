@@ -10,11 +10,16 @@
 
 namespace filter {
 
+inline constexpr std::string_view kLikeSpamReason = "looks_like_spam";
+inline constexpr std::string_view kLooksGoodReason = "looks_good";
+
+// It fills Findings::content and Findings::opinions, of which JudgeCopy() makes the reasons.
 class LearnStep final : public Step {
  public:
   explicit LearnStep(std::shared_ptr<const SharedClassifier> classifier) : classifier_(std::move(classifier)) {}
   std::string_view name() const override { return "learn"; }
   Phase phase() const override { return Phase::kLast; }
+  bool reads_accounts() const override { return true; }
   async::Task<void> Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const override;
 
  private:

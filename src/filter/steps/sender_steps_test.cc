@@ -43,8 +43,11 @@ class SenderStepsTest : public ::testing::Test {
     }
     std::erase_if(rules.steps, [this](const auto& step) { return step->name() == step_off_; });
     Filter filter({.executor = context_.get_executor(), .clock = &clock_, .resolver = &resolver_}, std::move(rules));
-    const auto inspection =
-        filter.Inspect({.client_ip = client, .helo = "mx.remote.test", .sender = sender, .recipients = recipients_});
+    const auto inspection = filter.Inspect({.client_ip = client,
+                                            .helo = "mx.remote.test",
+                                            .sender = sender,
+                                            .recipients = recipients_,
+                                            .accounts = recipients_});
     std::string mail = "From: " + author + "\r\nDate: x\r\nMessage-ID: <1@x.test>\r\n\r\nbody\r\n";
     for (const sender::DkimSigner& signer : signers) mail = sender::Signed(signer, mail);
     inspection->Add(mail);

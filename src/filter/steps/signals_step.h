@@ -28,8 +28,7 @@ class SignalsStep final : public Step {
   const learn::GeneralModel* model_;
 };
 
-// When all steps have run: removes the signals that do not hold for this sender. A domain that has authenticated
-// nothing gets no credit, and the recipients' own verified domain may ask for answers to a free mailbox.
-void WithdrawSignalsBySender(Mail* mail);
+// When all steps have run: removes the signals that speak for a domain which has authenticated nothing.
+void WithdrawCreditOfUnprovenSender(Mail* mail);
 
 }  // namespace filter

@@ -1,6 +1,9 @@
 // SharedClassifier: a classifier by which many threads judge, and that one teaches.
 #pragma once
 
+#include <optional>
+#include <span>
+#include <string>
 #include <utility>
 
 #include "base/read_write_lock.h"
@@ -9,7 +12,7 @@
 
 namespace filter {
 
-// Thread: Judge() and names() on any. All else is the teacher's, one call at a time.
+// Thread: Judge(), JudgeFor() and names() on any. All else is the teacher's, one call at a time.
 class SharedClassifier {
  public:
   explicit SharedClassifier(learn::Classifier classifier, known::AccountNames names = {})
@@ -21,6 +24,11 @@ class SharedClassifier {
   learn::Opinion Judge(const learn::Sample& sample) const {
     const auto hold = lock_.ToRead();
     return classifier_.Judge(sample);
+  }
+  learn::Opinions JudgeFor(std::span<const std::string> users, const learn::Sample& sample,
+                           std::optional<learn::CommonPoints> earlier) const {
+    const auto hold = lock_.ToRead();
+    return classifier_.JudgeFor(users, sample, earlier);
   }
 
   // `change` gets the classifier, while nobody judges.

@@ -32,7 +32,7 @@ learn::ProvenModels ModelProof::Run(const learn::Classifier& classifier, learn::
     for (const std::string& message : learn::ReferenceMail()) {
       const learn::MailText text = learn::ReadMail(message);
       reference_->Add(
-          {.features = learn::FindFeatures(text, {}, classifier.seed()).all,
+          {.features = learn::FindFeatures(text, classifier.seed()).all,
            .built_in_points = SignalPoints(text) + general_model_->Points(learn::FindGeneralFeatures(text))});
     }
   }

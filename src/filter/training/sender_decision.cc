@@ -6,6 +6,7 @@
 #include "filter/reputation/known_identity.h"
 #include "filter/saved_mail.h"
 #include "mail/ascii.h"
+#include "mail/header/header.h"
 #include "mail/header/verdict_fields.h"
 #include "mail/header/warnings.h"
 
@@ -26,7 +27,8 @@ bool ConfirmsAuthor(std::string_view ours, Label label, const LabelledState& sta
   std::vector<mail::Warning> warnings = mail::FindWarnings(ours);
   std::erase_if(warnings, [](const mail::Warning& warning) { return warning.reason == mail::kFloodReason; });
   // A diverted Reply-To suggests that the author's mailbox has been taken over.
-  if (!verdict || HasReasonNamed(*verdict, "bad_sender") || std::ranges::any_of(warnings, IsAboutReplyTo)) return false;
+  if (!verdict || HasReasonNamed(*verdict, kBadSenderReason) || std::ranges::any_of(warnings, IsAboutReplyTo))
+    return false;
   // Some clients set $NotJunk on all mail.
   if (label != Label::kGood) return false;
   if (HasConfirmingKeyword(state.flags)) return true;
@@ -49,6 +51,19 @@ std::optional<SenderDecision> DecisionOf(std::string_view message, Label label, 
   const std::string_view ours = message.substr(0, message.size() - ReadSavedMail(message).text.size());
   if (label != Label::kSpam && !ConfirmsAuthor(ours, label, state)) return std::nullopt;
   return SenderDecision{.sender = author.address, .is_allowed = label != Label::kSpam};
+}
+
+std::vector<std::string> UnblockedBy(std::string_view message, Label label, const LabelledState& state) {
+  // A message also leaves Junk when it is filed as evidence, and an answer may only tell its sender to stop.
+  const bool is_wanted =
+      state.is_released || (state.is_in_inbox && (state.flags.system & store::Flags::kAnswered) == 0);
+  if (label != Label::kGood || !is_wanted) return {};
+  const SavedMail saved = ReadSavedMail(message);
+  std::vector<std::string> senders;
+  for (std::string& address : SenderAddressesOf(saved.text.substr(0, mail::HeaderSize(saved.text)), saved.sender)) {
+    if (!address.empty() && std::ranges::count(senders, address) == 0) senders.push_back(std::move(address));
+  }
+  return senders;
 }
 
 // The tags of some clients cannot begin with a dollar sign.

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "filter/training/learn_labels.h"
 #include "store/types.h"
@@ -22,10 +23,15 @@ struct SenderDecision {
 struct LabelledState {
   store::Flags flags{};
   bool is_in_inbox = false;
+  bool is_released = false;  // From the quarantine.
 };
 
 // `message` is as it lies in a mailbox.
 std::optional<SenderDecision> DecisionOf(std::string_view message, Label label, const LabelledState& state);
+
+// Returns the senders whose block by the message's user ends with this label. They need no proof, as a block needs
+// none.
+std::vector<std::string> UnblockedBy(std::string_view message, Label label, const LabelledState& state);
 
 // Whether they include the keyword with which the user of a mail client says "I know this sender".
 bool HasConfirmingKeyword(const store::Flags& flags);

@@ -30,6 +30,12 @@ struct Verdict {
   friend bool operator==(const Verdict&, const Verdict&) = default;
 };
 
+// The verdict of one reader's copy.
+struct OwnVerdict {
+  Verdict verdict;
+  double spam_from = 0;  // The score from which a message is suspect.
+};
+
 // The verdicts of all copies of one message. docs/design/filter.md, "A verdict for each recipient"
 struct CopyVerdicts {
   // The accounts that have the same verdict.

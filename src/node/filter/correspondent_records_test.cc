@@ -30,8 +30,7 @@ class StoredCorrespondents : public ::testing::Test {
   // After the lookup that a mail from that address causes.
   bool Trusts(filter::KnownSenders* senders, const std::string& address) {
     node_.Run(senders->RecallCorrespondents({kWriter}, {address}));
-    const std::vector<std::string> accounts{kWriter};
-    return senders->Trusts({filter::Identity{.address = address, .is_proven = true}, {}}, accounts);
+    return senders->Trusts({filter::Identity{.address = address, .is_proven = true}, {}}, kWriter);
   }
 
   store::TestNode node_;

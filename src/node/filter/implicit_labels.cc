@@ -60,13 +60,14 @@ Task<ImplicitLabels::ByTime> ListRead(gateway::Client* mail, base::WallTime from
 }
 
 // On the thread that has judged the mail.
-void OfferFromCorrespondent(Node::Parts* parts, const filter::Mail& mail, const mail::Verdict& verdict) {
-  if (mail.accounts.empty() || !parts->implicit_labels->AdmitFromCorrespondent(mail.accounts.front())) return;
+void OfferFromCorrespondent(Node::Parts* parts, const filter::Mail& mail, const mail::Verdict& verdict,
+                            const std::string& account) {
+  if (account.empty() || !parts->implicit_labels->AdmitFromCorrespondent(account)) return;
   filter::ImplicitLesson lesson{
       .source = filter::ImplicitLesson::Source::kCorrespondent,
       .text = filter::learn::MakeExcerpt(mail.text, mail.content()),
       .facts = filter::FactsOf({.reasons = verdict.reasons, .spf = mail.known.spf, .dmarc = mail.known.dmarc}),
-      .account = mail.accounts.front()};
+      .account = account};
   async::PostTo(parts->executor(), [parts, lesson = std::move(lesson)]() mutable {
     if (!parts->cluster->PassesOn()) return parts->implicit_labels->AddFromCorrespondent(std::move(lesson));
     if (parts->front != nullptr) parts->front->Tell(front::word::Implicit{std::move(lesson)});

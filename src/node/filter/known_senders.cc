@@ -95,7 +95,9 @@ void MakeKnownSenders(Node::Parts* parts) {
   parts->correspondents =
       std::make_unique<CorrespondentRecords>(parts->mail.get(), parts->known_senders.get(), parts->world.clock);
   parts->known_senders->SetCorrespondentStore(parts->correspondents.get());
-  parts->known_senders->SetListedRows(std::bind_front(accounts::FindListedRow, std::cref(parts->store->site_table())));
+  parts->known_senders->SetListedRows(
+      std::bind_front(accounts::FindListedRow, std::cref(parts->store->site_table())),
+      [table = &parts->store->site_table()] { return table->MayHave(filter::known::ListedRow::kName); });
   parts->stopped_accounts =
       &parts->metrics.AddCounter("posthorn_filter_stopped_accounts",
                                  "Accounts whose outgoing mail was quarantined because they suddenly sent spam.");

@@ -155,11 +155,9 @@ async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id, std::
   const auto bytes = co_await filter::ReadExcerptOfKept(
       [&](std::uint64_t offset, std::uint64_t size) { return queues.ReadBody(id, offset, size); });
   if (!bytes) co_return;
-  if (!account.empty()) {
-    const std::string fields = mail::FieldsForAccount(mail->envelope.fields, mail->envelope.id, account).fields;
-    co_await KeepDecisionOfRelease(parts, account, fields + *bytes);
-  }
-  co_await parts->teacher->Learn(mail->envelope.fields + *bytes, filter::Label::kGood, std::move(account));
+  std::string copy = mail::FieldsForAccount(mail->envelope.fields, mail->envelope.id, account) + *bytes;
+  if (!account.empty()) co_await KeepDecisionOfRelease(parts, account, copy);
+  co_await parts->teacher->Learn(std::move(copy), filter::Label::kGood, std::move(account));
 }
 
 void MakeJudge(Node::Parts* parts) {

@@ -13,6 +13,7 @@
 #include "deliver/quarantine/quarantine.h"
 #include "filter/external/reasons.h"
 #include "lists/moderation.h"
+#include "mail/envelope/personal_verdict.h"
 #include "mail/header/verdict_fields.h"
 
 namespace node {
@@ -52,7 +53,21 @@ bool IsToBeJudged(const QueuedMail& mail) {
   if (!mail.envelope.auth_account.empty() || mail.cls == mail::Class::kUnjudged) return false;
   const auto verdict = mail::ReadVerdict(mail::FindVerdict(mail.envelope.fields));
   if (!verdict || filter::guests::IsHeldByGuests(*verdict)) return false;
-  return mail.cls == mail::Class::kHeld ? !HeldRecipients(mail).empty() : HasWaiting(mail);
+  return !HeldRecipients(mail).empty() || (mail.cls != mail::Class::kHeld && HasWaiting(mail));
+}
+
+// Whether one class in the queue can say what becomes of all copies, before and after the replay.
+bool HasOneVerdict(const QueuedMail& mail, const filter::Judgement& judgement) {
+  const bool had_one = !mail::HasPersonalVerdicts(mail.envelope.fields) ||
+                       mail::StoredVerdicts(mail.envelope.fields, mail.envelope.id).is_for_all();
+  return had_one && !judgement.best_class;
+}
+
+void LogRejudged(const QueuedMail& mail, mail::Class cls) {
+  base::LogInfo("mail_rejudged", {{"queue_id", mail.id.ToString()},
+                                  {"id", mail.envelope.id},
+                                  {"was", ToString(mail.cls)},
+                                  {"class", ToString(cls)}});
 }
 
 }  // namespace
@@ -115,6 +130,8 @@ async::Task<void> QuarantineReplay::JudgeInStep(QueuedMail mail, bool dry_run, s
   if (judgement && !*judgement) {
     change = Error(Errc::kUnsupported,
                    "the filter is off (filter.enabled); `posthorn queue release --class held` releases the quarantine");
+  } else if (judgement && !HasOneVerdict(mail, **judgement)) {
+    change = co_await ApplyToEachCopy(&mail, &**judgement, dry_run);
   } else if (judgement) {
     change = co_await Apply(&mail, (*judgement)->verdict.cls, dry_run);
   } else {
@@ -137,11 +154,10 @@ async::Task<Result<QuarantineReplay::Change>> QuarantineReplay::Apply(const Queu
   ASSIGN_OR_CO_RETURN(const std::optional<QueuedMail> now, co_await queues_.Show(mail->id));
   if (!now || !IsToBeJudged(*now))
     co_return Error(Errc::kNotFound, "the mail has left the queue or changed in the meantime");
-  const bool is_junk = cls == mail::Class::kSuspect;
   Result<> changed;
   Change change = cls == mail::Class::kHeld ? Change::kHeld : Change::kReclassed;
   if (now->cls == mail::Class::kHeld) {
-    change = is_junk ? Change::kToJunk : Change::kToInbox;
+    change = ChangeOfRelease(cls);
     // What another one had released for himself must not go to Junk by the way.
     const bool is_released = std::ranges::any_of(now->recipients, [](const queue::RecipientStatus& recipient) {
       return recipient.was_released && !queue::IsOver(recipient.state);
@@ -152,12 +168,38 @@ async::Task<Result<QuarantineReplay::Change>> QuarantineReplay::Apply(const Queu
     changed = co_await queues_.Reclass(now->id, cls);
   }
   CO_RETURN_IF_ERROR(changed);
-  if (!dry_run) {
-    base::LogInfo("mail_rejudged", {{"queue_id", now->id.ToString()},
-                                    {"id", now->envelope.id},
-                                    {"was", ToString(now->cls)},
-                                    {"class", ToString(cls)}});
+  if (!dry_run) LogRejudged(*now, cls);
+  co_return change;
+}
+
+// Only the late judge can write verdicts into the queue, so the mail becomes unjudged again.
+async::Task<Result<QuarantineReplay::Change>> QuarantineReplay::ApplyToEachCopy(const QueuedMail* mail,
+                                                                                const filter::Judgement* judgement,
+                                                                                bool dry_run) {
+  const mail::Envelope& envelope = mail->envelope;
+  const mail::StoredVerdicts before(envelope.fields, envelope.id);
+  const std::vector<std::uint32_t> held = HeldRecipients(*mail);
+  std::vector<std::uint32_t> freed;
+  mail::Class best_of_freed = mail::Class::kHeld;
+  bool is_reclassed = false;
+  for (std::uint32_t i = 0; i < envelope.recipients.size(); ++i) {
+    if (mail::IsCopyForSite(envelope.recipients[i].role)) continue;
+    const std::string account = deliver::AccountToJudge(by_, envelope.recipients[i]);
+    const mail::CopyVerdicts::Group* const group = judgement->copies.Find(account);
+    const mail::Class cls = group != nullptr ? group->verdict.cls : judgement->copies.common.cls;
+    if (cls != mail::Class::kHeld && std::ranges::binary_search(held, i)) {
+      freed.push_back(i);
+      best_of_freed = mail::BetterClassOf(best_of_freed, cls);
+    } else if (mail->recipients[i].state == RecipientState::kWaiting) {
+      is_reclassed = is_reclassed || before.ShownTo(account).value_or(mail::Verdict()).cls != cls;
+    }
   }
+  if (freed.empty() && !is_reclassed) co_return held.empty() ? Change::kNone : Change::kHeld;
+  const Change change = freed.empty() ? Change::kReclassed : ChangeOfRelease(best_of_freed);
+  if (dry_run) co_return change;
+  CO_RETURN_IF_ERROR(co_await (freed.empty() ? queues_.Reclass(mail->id, mail::Class::kUnjudged)
+                                             : queues_.Release(mail->id, freed, mail::Class::kUnjudged)));
+  LogRejudged(*mail, judgement->cls());
   co_return change;
 }
 

@@ -41,6 +41,11 @@ class QuarantineReplay {
   async::Task<base::Result<boost::json::object>> Replay(admin::op::FilterReplay request);
   async::Task<void> JudgeInStep(queue::QueuedMail mail, bool dry_run, std::shared_ptr<Step> step);
   async::Task<base::Result<Change>> Apply(const queue::QueuedMail* mail, mail::Class cls, bool dry_run);
+  async::Task<base::Result<Change>> ApplyToEachCopy(const queue::QueuedMail* mail, const filter::Judgement* judgement,
+                                                    bool dry_run);
+  static Change ChangeOfRelease(mail::Class cls) {
+    return cls == mail::Class::kSuspect ? Change::kToJunk : Change::kToInbox;
+  }
 
   const gateway::Queues queues_;
   deliver::QueuedJudging by_;

@@ -5,6 +5,7 @@
 #include <functional>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "accounts/listed_senders.h"
 #include "base/log.h"
@@ -40,14 +41,30 @@ async::Task<bool> AreInInbox(Node::Parts* parts, const filter::LabelledMails* ma
       *all, [mails](const store::Mailbox& one) { return one.id == mails->mailbox && one.name == store::kInbox; });
 }
 
+std::optional<Opinion> OpinionOf(const Node::Parts& parts, const std::string& account, const std::string& sender) {
+  return parts.known_senders->lists().Find(
+      account, sender, std::bind_front(accounts::FindListedRow, std::cref(parts.mail->site_table())));
+}
+
+async::Task<void> EndBlocks(Node::Parts* parts, std::string account, std::vector<std::string> senders) {
+  accounts::ListedSenders* const lists = parts->accounts->listed_senders();
+  for (const std::string& sender : senders) {
+    if (lists == nullptr || OpinionOf(*parts, account, sender) != Opinion::kBad) continue;
+    base::Result<> ended = co_await lists->Remove(account, sender);
+    // A block of the whole domain stays, and this address becomes its exception.
+    if (OpinionOf(*parts, account, sender) == Opinion::kBad)
+      ended = co_await lists->Put({.user = account, .sender = sender, .opinion = Opinion::kGood});
+    if (!ended) base::LogWarning("allowlist_unchanged", {{"account", account}, {"why", ended.error().message()}});
+  }
+}
+
 async::Task<void> KeepDecision(Node::Parts* parts, std::string account,
                                std::optional<filter::SenderDecision> decision) {
   accounts::ListedSenders* const lists = parts->accounts->listed_senders();
   if (!decision || lists == nullptr || account == mail::kSpamTrapAccount) co_return;
   // The label may have waited while the account was renamed or removed.
   if (!co_await parts->mail->FindAccount(account)) co_return;
-  const std::optional<Opinion> listed = parts->known_senders->lists().Find(
-      account, decision->sender, std::bind_front(accounts::FindListedRow, std::cref(parts->mail->site_table())));
+  const std::optional<Opinion> listed = OpinionOf(*parts, account, decision->sender);
   base::Result<> kept;
   if (decision->is_allowed && !listed) {
     kept = co_await AllowIfThereIsRoom(lists, account, decision->sender);
@@ -71,10 +88,12 @@ async::Task<void> KeepDecisionOfLabel(Node::Parts* parts, const filter::Labelled
     state.flags = states->front().flags;
     if (mails->label == filter::Label::kGood) state.is_in_inbox = co_await AreInInbox(parts, mails);
   }
+  co_await EndBlocks(parts, mails->account, filter::UnblockedBy(message, mails->label, state));
   co_await KeepDecision(parts, mails->account, filter::DecisionOf(message, mails->label, state));
 }
 
 async::Task<void> KeepDecisionOfRelease(Node::Parts* parts, std::string account, std::string message) {
+  co_await EndBlocks(parts, account, filter::UnblockedBy(message, filter::Label::kGood, {.is_released = true}));
   co_await KeepDecision(parts, std::move(account), filter::DecisionOf(message, filter::Label::kGood, {}));
 }
 

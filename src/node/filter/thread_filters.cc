@@ -36,7 +36,7 @@ void ThreadFilters::SetRules(filter::Rules rules) {
   // Nobody brought it to a server in front of us, and other filters are for mail from strangers.
   for_users.is_in_front = nullptr;
   for_users.guests = {};
-  rules.steps.push_back(std::make_shared<filter::KnownStep>(senders_, rules.suspect_from));
+  rules.steps.push_back(std::make_shared<filter::KnownStep>(senders_));
   at_the_door_.SetOn(rules.is_on);
   of_strangers_.SetRules(std::move(rules));
   of_users_.SetRules(std::move(for_users));

@@ -62,6 +62,7 @@ async::Task<base::Result<>> ChangeEnvelope(const filter::Judgement* judgement, T
   if (is_redirected_to_nobody || std::ranges::none_of(transaction->recipients(), is_left)) {
     transaction->set_cls(mail::Class::kHeld);
     transaction->set_verdict_fields(judgement->fields_if_left);
+    transaction->set_copy_verdicts({});
   } else {
     transaction->RemoveRecipients(is_removed);
   }

@@ -122,13 +122,14 @@ mail::Envelope MailCommit::MakeEnvelope() const {
     if (accepted.part == part_) envelope.recipients.push_back(accepted.recipient);
   }
   envelope.aliases = transaction_.aliases();
-  envelope.fields = transaction_.verdict_fields();
-  if (transaction_.FitsOneEntry() || !mail::HasPersonalVerdicts(envelope.fields)) return envelope;
-  std::vector<std::string> accounts;
+  std::vector<mail::CopyReader> readers;
   for (const Accepted& accepted : transaction_.recipients()) {
-    if (accepted.part == part_) accounts.push_back(accepted.account);
+    if (accepted.part != part_ || mail::IsCopyForSite(accepted.recipient.role)) continue;
+    const bool is_account = accepted.has_own_verdict();
+    readers.push_back({is_account ? accepted.account : accepted.recipient.address, is_account});
   }
-  envelope.fields = mail::KeepPersonalVerdictsOf(envelope.fields, envelope.id, accounts);
+  envelope.fields = mail::FieldsForQueue(transaction_.verdict_fields(), envelope.id, transaction_.copy_verdicts(),
+                                         readers, envelope.cls);
   return envelope;
 }
 

@@ -13,6 +13,7 @@
 #include "async/turn.h"
 #include "base/log.h"
 #include "filter/external/spam_mark.h"
+#include "filter/reputation/known_identity.h"
 #include "filter/sender/forged_sender.h"
 #include "filter/verdict_log.h"
 #include "mail/address/author.h"
@@ -78,6 +79,7 @@ async::Task<IntakeOutcome> MailIntake::Accept(ReceivedMail received) {
     }
     if (auto refusal = co_await Filter()) co_return Refused(std::move(refusal), body_->CopyHead());
     if (auto refusal = CheckAuthor()) co_return Refused(std::move(refusal), body_->CopyHead());
+    LookForBlocks();
     if (!footer_field_.empty()) transaction_.set_verdict_fields(transaction_.verdict_fields() + footer_field_);
   }
   if (transaction_.recipients().empty()) {
@@ -226,7 +228,8 @@ MailIntake::Step MailIntake::Filter() {
   inspection_->ReadFrom(&*body_);
   filter::Judgement judgement = co_await inspection_->End();
   const bool is_space_checked = mail::IsParked(transaction_.cls());
-  transaction_.set_cls(judgement.verdict.cls);
+  transaction_.set_cls(judgement.cls());
+  transaction_.set_copy_verdicts(std::move(judgement.copies));
   transaction_.set_verdict_fields(std::move(judgement.fields));
   filter::LogVerdict(transaction_.id(), judgement.verdict);
   if (!judgement.refusal.empty()) co_return RefusalOfFilter(judgement);
@@ -261,6 +264,18 @@ std::optional<Refusal> MailIntake::CheckAuthor() const {
     return Refusal{451, "4.4.3 Only members may write to this list, and the DNS does not answer; try again later"};
   if (proof != AuthorProof::kUnverified) return std::nullopt;
   return Refusal{550, "5.7.2 Only members may write to this list, and neither SPF nor DKIM proves who sent this"};
+}
+
+// The users' blocklists also hold for mail that the filter does not score. Only the queue can file one copy elsewhere.
+void MailIntake::LookForBlocks() {
+  if (!transaction_.copy_verdicts().evidence.empty() || !services_.judge->MayBlockUnfiltered()) return;
+  const std::string head = body_->CopyHead();
+  const auto senders =
+      filter::SenderAddressesOf(std::string_view(head).substr(0, mail::HeaderSize(head)), transaction_.return_path());
+  const auto blocks = [&](const Accepted& accepted) {
+    return accepted.has_own_verdict() && services_.judge->JudgeUnfiltered(accepted.account, senders);
+  };
+  if (std::ranges::any_of(transaction_.recipients(), blocks)) transaction_.NoteBlock();
 }
 
 // The server in front of us has filtered the mail and relies on us to file its spam into Junk.
@@ -477,7 +492,7 @@ filter::Arrival ArrivalOf(const Transaction& transaction, const ClientFacts& cli
   arrival.accounts.reserve(transaction.recipients().size());
   for (const Accepted& accepted : transaction.recipients()) {
     arrival.recipients.push_back(accepted.recipient.address);
-    arrival.accounts.push_back(accepted.account);
+    arrival.accounts.push_back(mail::HasOwnVerdict(accepted.recipient.role) ? accepted.account : std::string_view());
   }
   return arrival;
 }

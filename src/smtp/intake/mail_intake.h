@@ -95,6 +95,7 @@ class MailIntake {
   std::optional<Refusal> CheckSpaceFor(std::uint64_t size_bytes) const;
   Step FinishBody();
   std::optional<Refusal> FollowSpamMark();
+  void LookForBlocks();
   std::optional<Refusal> CheckAuthor() const;
   Step ApplyChanges(filter::Judgement* judgement);
   Step Rewrite(std::vector<mail::Splice> splices);

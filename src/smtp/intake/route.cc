@@ -6,10 +6,36 @@
 #include "gateway/sharing.h"
 #include "mail/envelope/personal_verdict.h"
 #include "mail/header/trace.h"
+#include "mail/header/verdict_fields.h"
 #include "mail/header/warnings.h"
 
 namespace smtp {
 namespace {
+
+// A direct delivery has the same folder for all recipients, and no keywords.
+bool AreCopiesFiledAlike(const Transaction& transaction) {
+  if (transaction.is_blocked_by_some()) return false;
+  const mail::CopyVerdicts& copies = transaction.copy_verdicts();
+  if (copies.evidence.empty()) return mail::FindWarnings(transaction.verdict_fields()).empty();
+  return std::ranges::all_of(transaction.recipients(), [&](const Accepted& accepted) {
+    const mail::CopyVerdicts::Group* const group = accepted.has_own_verdict() ? copies.Find(accepted.account) : nullptr;
+    // A milter has added this account.
+    if (accepted.has_own_verdict() && group == nullptr) return false;
+    const mail::Verdict& verdict = group != nullptr ? group->verdict : copies.common;
+    const bool has_folder_of_all =
+        mail::IsSpamClass(verdict.cls) ? verdict.cls == transaction.cls() : !mail::IsSpamClass(transaction.cls());
+    return has_folder_of_all && std::ranges::none_of(verdict.reasons, mail::IsWarningReason, &mail::Reason::name);
+  });
+}
+
+std::string VerdictFieldsOf(const Transaction& transaction, const Accepted& recipient) {
+  const mail::CopyVerdicts& copies = transaction.copy_verdicts();
+  if (copies.groups.empty()) return transaction.verdict_fields();
+  const mail::CopyVerdicts::Group* const group = recipient.has_own_verdict() ? copies.Find(recipient.account) : nullptr;
+  if (group != nullptr) return mail::WithVerdictFields(transaction.verdict_fields(), group->fields);
+  return mail::WithVerdictFields(transaction.verdict_fields(),
+                                 mail::MakeVerdictFields(copies.common, copies.spam_from));
+}
 
 bool RequiresQueue(const Transaction& transaction, const IntakeSettings& settings) {
   // Quarantined and unfiltered mail waits in the queue. Spam and bulk mail does not: it has waited at admission, and
@@ -17,9 +43,7 @@ bool RequiresQueue(const Transaction& transaction, const IntakeSettings& setting
   if (transaction.cls() == mail::Class::kHeld || transaction.cls() == mail::Class::kUnjudged) return true;
   // An archive's copy may go to another folder than those of the users.
   if (transaction.cls() == mail::Class::kSuspect && !transaction.archives().empty()) return true;
-  // A direct delivery has the same folder for all recipients, and no keywords.
-  const std::string& fields = transaction.verdict_fields();
-  if (mail::HasPersonalVerdicts(fields) || !mail::FindWarnings(fields).empty()) return true;
+  if (!AreCopiesFiledAlike(transaction)) return true;
   // Only the queue sends notifications of success (RFC 3461 §4.1), files into a team's Sent folder, and keeps the role
   // of a sent copy for `trace`.
   const auto needs_courier = [](const Accepted& accepted) {
@@ -81,7 +105,7 @@ Route ChooseRoute(const IntakeContext& context, std::optional<BodyFacts> body) {
 
 std::string DirectPrefix(const Transaction& transaction, const Accepted& recipient) {
   return mail::DeliveryPrefix(transaction.return_path(), recipient.recipient.address, recipient.recipient.sent_to) +
-         transaction.verdict_fields();
+         VerdictFieldsOf(transaction, recipient);
 }
 
 }  // namespace smtp

@@ -9,8 +9,10 @@
 #include <string_view>
 #include <vector>
 
+#include "mail/address/spam_trap.h"
 #include "mail/envelope/envelope.h"
 #include "mail/envelope/old_form.h"
+#include "mail/envelope/personal_verdict.h"
 #include "replog/types.h"
 #include "smtp/proto/command.h"
 
@@ -29,6 +31,10 @@ struct Accepted {
   std::uint32_t part = 0;                        // See recipient_parts.h.
 
   bool is_local() const { return partition.has_value(); }
+  // False: its copy has the common verdict.
+  bool has_own_verdict() const {
+    return mail::HasOwnVerdict(recipient.role) && !account.empty() && account != mail::kSpamTrapAccount;
+  }
 };
 
 // An alias of several members whose sender wants to hear of success (RFC 3461 §5.2.7.3): he hears that it was expanded,
@@ -121,7 +127,11 @@ class Transaction {
   // them, and those of the verdict.
   bool HasRoomForPrefixes(std::size_t more_bytes = 0) const {
     constexpr std::size_t kFieldNamesAndIds = 64;
-    return FitsOneEntry(recipients_.size() * (return_path().size() + verdict_fields_.size() + kFieldNamesAndIds) +
+    std::size_t own_bytes = 0;
+    for (const mail::CopyVerdicts::Group& group : copy_verdicts_.groups)
+      own_bytes = std::max(own_bytes, copy_verdicts_.groups.size() > 1 ? group.fields.size() : 0);
+    return FitsOneEntry(recipients_.size() *
+                            (return_path().size() + verdict_fields_.size() + own_bytes + kFieldNamesAndIds) +
                         sent_to_field_bytes_ + more_bytes);
   }
   void SetPart(std::size_t recipient, std::uint32_t part) { recipients_.at(recipient).part = part; }
@@ -147,6 +157,11 @@ class Transaction {
   // Header fields that tell what it said; see mail::Envelope::fields.
   const std::string& verdict_fields() const { return verdict_fields_; }
   void set_verdict_fields(std::string fields) { verdict_fields_ = std::move(fields); }
+  const mail::CopyVerdicts& copy_verdicts() const { return copy_verdicts_; }
+  void set_copy_verdicts(mail::CopyVerdicts verdicts) { copy_verdicts_ = std::move(verdicts); }
+  // A recipient has blocked the sender of a mail that the filter has not scored.
+  bool is_blocked_by_some() const { return is_blocked_by_some_; }
+  void NoteBlock() { is_blocked_by_some_ = true; }
 
   // Its one recipient is a release address.
   bool is_release() const { return !recipients_.empty() && recipients_.front().is_release; }
@@ -200,6 +215,8 @@ class Transaction {
   std::string sender_;
   mail::Class cls_ = mail::Class::kNormal;
   std::string verdict_fields_;
+  mail::CopyVerdicts copy_verdicts_;
+  bool is_blocked_by_some_ = false;
   std::vector<ClosedLists> closed_lists_;
   std::size_t rcpts_ = 0;
   std::vector<Accepted> recipients_;

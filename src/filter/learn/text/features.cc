@@ -53,7 +53,7 @@ constexpr std::array<std::size_t, kGroups + 1> kRooms = [] {
 
 class Finder {
  public:
-  Finder(std::uint64_t seed, std::string_view user) : seed_(seed), user_(user.empty() ? 0 : HashText(user, seed) | 1) {}
+  explicit Finder(std::uint64_t seed) : seed_(seed) {}
 
   void TakeHeader(const MailText& text);
   void TakeBody(const MailText& text);
@@ -68,19 +68,18 @@ class Finder {
   void TakeShapes(std::string_view text);
   void TakeLinks(const std::vector<Url>& urls);
   void TakeMarks(std::string_view marks);
-  // Also for the user. Returns its hash.
+  // Adds the word to `words_` too, and returns its hash.
   std::uint64_t AddWord(Group group, std::string_view word, std::string_view text, std::uint64_t place);
   void AddShape(Group group, std::string_view piece, std::uint64_t place);
   // 1 if it was kept, else 0.
   std::size_t Add(Group group, std::uint64_t hash);
 
   std::uint64_t seed_;
-  std::uint64_t user_;  // 0: none.
   SeenHashes seen_;
   std::array<std::size_t, kGroups> counts_ = {};
   std::array<std::uint32_t, kRooms.back()> hashes_;
-  std::size_t own_count_ = 0;
-  std::array<std::uint32_t, kRooms.back()> own_;
+  std::size_t word_count_ = 0;
+  std::array<std::uint64_t, kRooms.back()> words_;
   std::string shape_;
 };
 
@@ -88,11 +87,19 @@ Group GroupOfField(std::string_view name);
 
 }  // namespace
 
-FoundFeatures FindFeatures(const MailText& text, std::string_view user, std::uint64_t seed) {
-  Finder finder(seed, user);
+FoundFeatures FindFeatures(const MailText& text, std::uint64_t seed) {
+  Finder finder(seed);
   finder.TakeHeader(text);
   finder.TakeBody(text);
   return finder.Finish();
+}
+
+std::vector<std::uint32_t> OwnFeaturesOf(std::span<const std::uint64_t> words, std::string_view user,
+                                         std::uint64_t seed) {
+  const std::uint64_t of_user = HashText(user, seed) | 1;
+  std::vector<std::uint32_t> own(words.size());
+  std::ranges::transform(words, own.begin(), [of_user](std::uint64_t word) { return UpperHalf(Mix(word, of_user)); });
+  return own;
 }
 
 void AddFacts(std::span<const std::string_view> facts, std::uint64_t seed, Features* features) {
@@ -210,14 +217,14 @@ FoundFeatures Finder::Finish() const {
   for (std::size_t group = 0; group < kGroups; ++group) {
     all.hashes.insert(all.hashes.end(), &hashes_[kRooms[group]], &hashes_[kRooms[group] + counts_[group]]);
   }
-  if (user_ != 0) found.own.assign(own_.begin(), own_.begin() + own_count_);
+  found.words.assign(words_.begin(), words_.begin() + word_count_);
   return found;
 }
 
 inline std::uint64_t Finder::AddWord(Group group, std::string_view word, std::string_view text, std::uint64_t place) {
   const std::uint64_t hash = HashPiece(word.substr(0, kWordBytesMax), text, seed_ + place);
-  own_[own_count_] = UpperHalf(Mix(hash, user_));
-  own_count_ += Add(group, hash);
+  words_[word_count_] = hash;
+  word_count_ += Add(group, hash);
   return hash;
 }
 

@@ -71,11 +71,14 @@ struct Features {
 
 struct FoundFeatures {
   Features all;
-  std::vector<std::uint32_t> own;  // The words again, for the user alone. Empty without a user.
+  std::vector<std::uint64_t> words;  // The whole hashes of those features that are words.
 };
 
 // `seed` decides which hashes features get. Linear in what was read of the mail.
-FoundFeatures FindFeatures(const MailText& text, std::string_view user, std::uint64_t seed);
+FoundFeatures FindFeatures(const MailText& text, std::uint64_t seed);
+// Returns the features that FoundFeatures::words are for this user alone.
+std::vector<std::uint32_t> OwnFeaturesOf(std::span<const std::uint64_t> words, std::string_view user,
+                                         std::uint64_t seed);
 // What other steps have found, which is known later than the text.
 void AddFacts(std::span<const std::string_view> facts, std::uint64_t seed, Features* features);
 

@@ -23,7 +23,7 @@ TEST(ForeignVerdicts, TagsInTheSubjectAreTakenOff) {
 }
 
 TEST(ForeignVerdicts, LeaveNoFeatures) {
-  const auto features = [](const std::string& mail) { return FindFeatures(ReadMail(mail), "", 1).all.hashes; };
+  const auto features = [](const std::string& mail) { return FindFeatures(ReadMail(mail), 1).all.hashes; };
   EXPECT_EQ(features("X-Spam-Flag: YES\r\nx-rspamd-score: 9\r\nSubject: [SPAM] Offer\r\n\r\ntext"),
             features("Subject: Offer\r\n\r\ntext"));
 }

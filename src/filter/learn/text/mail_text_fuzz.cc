@@ -20,7 +20,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const mail::HeaderField& field : text.fields) {
     CHECK(field.raw.data() >= message.data() && field.raw.data() + field.raw.size() <= message.data() + size);
   }
-  const filter::learn::Features features = filter::learn::FindFeatures(text, "alice", 1).all;
+  const filter::learn::Features features = filter::learn::FindFeatures(text, 1).all;
   CHECK(features.begins.back() == features.hashes.size());
   CHECK(text.html_begin <= text.html_end && text.html_end <= text.text.size());
   CHECK(filter::learn::FindGeneralFeatures(text).words.size() <= 20'000);

@@ -1,0 +1,188 @@
+#include "deliver/copy_delivery.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "filter/reputation/known_identity.h"
+#include "mail/envelope/personal_verdict.h"
+#include "mail/header/header.h"
+#include "mail/header/verdict_fields.h"
+#include "queue/answer_words.h"
+
+namespace deliver {
+namespace {
+
+constexpr std::uint64_t kBlockedHeaderBytesMax = 64u << 10;
+
+// Sorts the recipients of one claim by the verdicts of their copies. Borrows both.
+class CopySorter {
+ public:
+  // The class and the envelope's fields with which some recipients get the mail.
+  using Parts = std::map<std::pair<mail::Class, std::string>, std::vector<std::uint32_t>>;
+
+  CopySorter(const QueuedJudging* judging, const queue::Claim* claim)
+      : judging_(judging), claim_(*claim), stored_(claim->envelope.fields, claim->envelope.id) {}
+
+  // Errors: those of reading the mail. The recipients that are left then are in unjudged().
+  async::Task<base::Result<>> Run() {
+    for (const std::uint32_t recipient : claim_.recipients) Sort(recipient);
+    if (unjudged_.empty()) co_return base::Result<>();
+    const std::string evidence = stored_.Evidence();
+    co_return co_await (evidence.empty() ? ApplyBlocklists() : JudgeAccounts(evidence));
+  }
+
+  // Gives the recipients that are left the common verdict.
+  void PassUnjudged() {
+    for (const auto& [recipient, account] : std::exchange(unjudged_, {})) AddCommon(recipient, claim_.cls);
+  }
+
+  const Parts& parts() const { return parts_; }
+  const std::vector<std::uint32_t>& quarantined() const { return quarantined_; }
+  const std::map<std::uint32_t, std::string>& unjudged() const { return unjudged_; }
+
+ private:
+  void Sort(std::uint32_t index) {
+    const mail::Recipient& recipient = claim_.envelope.recipients[index];
+    if (mail::IsCopyForSite(recipient.role)) {
+      // No user's block or training moves such a copy to Junk.
+      const bool is_lifted = common_ && claim_.cls == mail::Class::kSuspect && !mail::IsSpamClass(common_->cls);
+      return AddCommon(index, is_lifted ? common_->cls : claim_.cls);
+    }
+    if (stored_.is_for_all()) return AddShared(index);
+    std::string account = AccountToJudge(*judging_, recipient);
+    if (const mail::OwnVerdict* const own = stored_.Find(account.empty() ? recipient.address : account)) {
+      AddOwn(index, *own);
+    } else if (account.empty()) {
+      AddCommon(index, claim_.cls);
+    } else {
+      unjudged_.emplace(index, std::move(account));
+    }
+  }
+
+  async::Task<base::Result<>> JudgeAccounts(std::string evidence) {
+    std::vector<std::string> accounts;
+    for (const auto& [recipient, account] : unjudged_) accounts.push_back(account);
+    ASSIGN_OR_CO_RETURN(const mail::CopyVerdicts copies,
+                        co_await JudgeFurtherAccounts(judging_, &claim_, std::move(accounts), std::move(evidence)));
+    std::vector<mail::OwnVerdict> verdicts;
+    for (const mail::CopyVerdicts::Group& group : copies.groups) verdicts.push_back({group.verdict, copies.spam_from});
+    for (const auto& [recipient, account] : std::exchange(unjudged_, {})) {
+      if (const mail::CopyVerdicts::Group* const group = copies.Find(account)) {
+        AddOwn(recipient, verdicts[static_cast<std::size_t>(group - copies.groups.data())]);
+      } else {
+        AddCommon(recipient, claim_.cls);
+      }
+    }
+    fields_of_.clear();
+    co_return base::Result<>();
+  }
+
+  // For mail that the filter has not scored, such as a colleague's.
+  async::Task<base::Result<>> ApplyBlocklists() {
+    if (claim_.cls == mail::Class::kSuspect || !judging_->judge->MayBlockUnfiltered()) co_return base::Result<>();
+    ASSIGN_OR_CO_RETURN(std::string header, co_await judging_->queue->ReadBody(claim_.id, 0, kBlockedHeaderBytesMax));
+    header.resize(mail::HeaderSize(header));
+    const auto senders = filter::SenderAddressesOf(header, claim_.envelope.sender);
+    std::erase_if(unjudged_, [&](const auto& one) {
+      const std::optional<mail::OwnVerdict> own = judging_->judge->JudgeUnfiltered(one.second, senders);
+      if (own) parts_[{own->verdict.cls, stored_.FieldsWith(*own)}].push_back(one.first);
+      return own.has_value();
+    });
+    co_return base::Result<>();
+  }
+
+  void AddCommon(std::uint32_t recipient, mail::Class cls) {
+    if (!common_fields_) common_fields_ = mail::FieldsForOthers(claim_.envelope.fields);
+    parts_[{cls, *common_fields_}].push_back(recipient);
+  }
+
+  // The class is the queue's, which a release or a replay may have changed.
+  void AddShared(std::uint32_t recipient) {
+    const bool is_released = shown_ && shown_->cls == mail::Class::kHeld && claim_.cls != mail::Class::kSuspect;
+    parts_[{claim_.cls, claim_.envelope.fields + (is_released ? mail::ApprovalField() : "")}].push_back(recipient);
+  }
+
+  void AddOwn(std::uint32_t recipient, const mail::OwnVerdict& own) {
+    const auto [known, is_new] = fields_of_.try_emplace(&own);
+    if (is_new) known->second = stored_.FieldsWith(own);
+    std::string fields = known->second;
+    const mail::Role role = claim_.envelope.recipients[recipient].role;
+    mail::Class cls = IsLiftedByApproval(own.verdict) ? mail::Class::kNormal : own.verdict.cls;
+    // An archive is delivered if any other copy is, and a list keeps a quarantined post for its owners by itself.
+    if (cls == mail::Class::kHeld && mail::IsArchive(role) && claim_.cls != cls) cls = mail::Class::kSuspect;
+    if (cls == mail::Class::kHeld && mail::HasOwnVerdict(role)) {
+      if (!IsReleased(recipient)) return quarantined_.push_back(recipient);
+      fields += mail::ApprovalField();
+    }
+    parts_[{cls, std::move(fields)}].push_back(recipient);
+  }
+
+  // Whoever has approved a message has overruled the common verdict, but not a reader's blocklist.
+  bool IsLiftedByApproval(const mail::Verdict& own) const {
+    return stored_.approval() == mail::Approval::kApproved && mail::IsSpamClass(own.cls) && common_ &&
+           mail::IsSpamClass(common_->cls) &&
+           std::ranges::count(own.reasons, filter::kBadSenderReason, &mail::Reason::name) == 0;
+  }
+
+  bool IsReleased(std::uint32_t recipient) {
+    if (claim_.cls == mail::Class::kHeld) return true;
+    if (!claim_.was_released) return false;
+    if (!queued_) queued_ = judging_->queue->Show(claim_.id);
+    return queued_ && queued_->recipients[recipient].last.WasReleasedFrom(queue::Hold::kFilter);
+  }
+
+  const QueuedJudging* judging_;
+  const queue::Claim& claim_;
+  const mail::StoredVerdicts stored_;
+  const std::optional<mail::Verdict> common_ = stored_.Common();
+  const std::optional<mail::Verdict> shown_ = mail::ReadVerdict(mail::FindVerdict(claim_.envelope.fields));
+  std::optional<std::string> common_fields_;
+  std::map<const mail::OwnVerdict*, std::string> fields_of_;  // Made once for each verdict.
+  std::optional<queue::QueuedMail> queued_;
+  Parts parts_;
+  std::vector<std::uint32_t> quarantined_;
+  std::map<std::uint32_t, std::string> unjudged_;  // The accounts, by recipient.
+};
+
+async::Task<void> DeliverInParts(const QueuedJudging* judging, Courier* courier, queue::Claim claim,
+                                 std::vector<queue::RecipientOutcome>* outcomes) {
+  using queue::RecipientOutcome;
+  CopySorter sorter(judging, &claim);
+  const base::Result<> sorted = co_await sorter.Run();
+  // The courier knows what becomes of a mail whose bytes are lost.
+  if (sorted || sorted.error().code() == base::Errc::kNotFound || sorted.error().code() == base::Errc::kCorrupt)
+    sorter.PassUnjudged();
+  for (const auto& [recipient, account] : sorter.unjudged())
+    outcomes->push_back(
+        RecipientOutcome::Own(recipient, queue::Outcome::kRetryLater, "4.3.0", sorted.error().message()));
+  for (const std::uint32_t recipient : sorter.quarantined()) {
+    outcomes->push_back({.recipient = recipient,
+                         .outcome = queue::Outcome::kQuarantined,
+                         .answer = std::string(queue::words::kQuarantinedByFilter),
+                         .status = "5.7.1",
+                         .hold = queue::Hold::kFilter});
+  }
+  for (const auto& [verdict, recipients] : sorter.parts()) {
+    queue::Claim part = claim;
+    part.cls = verdict.first;
+    part.envelope.fields = verdict.second;
+    part.recipients = recipients;
+    std::ranges::sort(part.recipients);
+    co_await courier->Deliver(std::move(part), outcomes);
+  }
+}
+
+}  // namespace
+
+async::Task<void> DeliverByVerdict(const QueuedJudging* judging, Courier* courier, queue::Claim claim,
+                                   std::vector<queue::RecipientOutcome>* outcomes) {
+  if (!mail::HasPersonalVerdicts(claim.envelope.fields) && !judging->judge->MayBlockUnfiltered())
+    return courier->Deliver(std::move(claim), outcomes);
+  return DeliverInParts(judging, courier, std::move(claim), outcomes);
+}
+
+}  // namespace deliver
