@@ -78,6 +78,10 @@ void HideFiling(const std::set<std::string>& seen, json::value* value) {
   }
 }
 
+json::object ExpandedRow(std::string_view name) {
+  return {{"address", JsonText(name)}, {"attempts", 0}, {"now", "expanded"}};
+}
+
 bool CutMailDown(json::object* mail, const std::set<std::string>& seen, const std::set<std::string>& archives) {
   const bool is_sender = seen.contains(SendingAccountOf(*mail));
   std::set<std::string> shown;
@@ -94,7 +98,12 @@ bool CutMailDown(json::object* mail, const std::set<std::string>& seen, const st
       HideFiling(seen, row);
       return true;
     }
-    if (is_visible) *row = json::object{{"address", JsonText(named)}, {"attempts", 0}, {"now", "expanded"}};
+    // A user is told that a policy copies her mail, but not who gets it.
+    if (is_sender && role == mail::Role::kPolicyCopy) {
+      *row = ExpandedRow("Copy of sent mail");
+      return true;
+    }
+    if (is_visible) *row = ExpandedRow(named);
     return is_visible && shown.insert(named).second;
   });
   const auto is_shown = [&](json::value* row) {

@@ -120,6 +120,7 @@ async::Task<base::Result<>> Bounces::Record(queue::Claim claim, std::vector<queu
   for (std::size_t i = 0; i < decisions.size(); ++i) {
     const mail::Recipient& recipient = claim.envelope.recipients[outcomes[i].recipient];
     if (HoldFailedCopy(recipient.role, outcomes[i], &decisions[i])) continue;
+    if (mail::RulesOf(recipient.role).is_hidden_from_sender) continue;
     const std::optional<mail::DsnAction> action = Settle(claim, outcomes[i], &decisions[i]);
     if (!action.has_value()) continue;
     decisions[i].told = true;

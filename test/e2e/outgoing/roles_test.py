@@ -24,7 +24,7 @@ def roles_in(mail: Json) -> dict[str, str]:
 
 
 class RolesTest(HistoryCase):
-    def test_a_sender_sees_whom_she_has_named_and_no_copy_whatever_the_settings_are_now(self) -> None:
+    def test_a_sender_sees_whom_she_has_named_and_no_archive_whatever_the_settings_are_now(self) -> None:
         self.start_with(ANN, ART, ARCHIVE, OTTO)
         self.posthorn("domain", "set", "a.test", "--archive", ARCHIVE)
         self.assertEqual([self.submit("alone", ANN, ART), self.submit("named", ANN, ARCHIVE)], [250] * 2)
@@ -41,7 +41,7 @@ class RolesTest(HistoryCase):
         self.assertEqual((queued["origin"], queued["owner"], roles_in(queued)), ("submission", ANN, expected["waits"]))
         own = self.log_in(ANN).call("GET", "/trace", {"from": ANN})["mails"]
         self.assertEqual({mail["subject"]: [row["address"] for row in mail["recipients"]] for mail in own},
-                         {"alone": [ART], "named": [ARCHIVE], "waits": [PAT]})
+                         {"alone": [ART], "named": [ARCHIVE], "waits": [PAT, "Copy of sent mail"]})
         self.assertNotIn('"role"', json.dumps(own))
 
 
