@@ -12,6 +12,7 @@
 #include "base/log.h"
 #include "deliver/courier.h"
 #include "deliver/local/claimed_bytes.h"
+#include "mail/envelope/personal_verdict.h"
 #include "routing/lookup.h"
 #include "sieve/limits.h"
 #include "smtp/submission/mail_policies.h"
@@ -82,6 +83,8 @@ async::Task<base::Result<bool>> ReturnToForwarder(ForwardsWorld world, const que
 
   queue::Notice notice{.envelope = claim->envelope};
   notice.envelope.cls = ClassOfOnwardMail(*claim);
+  // The account has no verdict yet.
+  notice.envelope.fields = mail::FieldsForOthers(claim->envelope.fields);
   notice.envelope.recipients = {
       {.address = account, .notify = failed.notify, .original = failed.original, .role = mail::Role::kReturned}};
   const ClaimedBytes::World bytes_world{.executor = world.mail->home(),
