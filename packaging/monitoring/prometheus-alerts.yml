@@ -257,11 +257,11 @@ groups:
           guide: queue.md, "Outgoing mail is stuck or lands in spam"
 
       - alert: PosthornArchiveDropsCopies
-        expr: increase(posthorn_archive_dropped_copies_total[1h]) > 0
+        expr: posthorn_queue_held_recipients{hold="failed_archive_copy"} > 0
         labels: {severity: critical}
         annotations:
           summary: The node {{ $labels.instance }} could not deliver copies for an archive, and holds them.
-          description: Run `posthorn status` to see which archive and why. Then release the copies with `posthorn queue release`.
+          description: Run `posthorn status` to see which archive and why. Then use `posthorn queue release` or `posthorn queue replace-archive`.
           guide: monitoring.md, "Check the status"
 
       - alert: PosthornQuarantineGrows
@@ -270,7 +270,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The quarantine of {{ $labels.instance }} is large, and its mail does not expire.
-          description: Set `filter.held_days`, and review what remains with `posthorn queue list`.
+          description: Set `filter.held_days`, and review what remains with `posthorn queue list --hold quarantine`.
           guide: spam.md, "Release mail from quarantine"
 
       - alert: PosthornDnsFails

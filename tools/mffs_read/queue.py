@@ -7,7 +7,7 @@ from mffs_read.wire import Cursor, Damaged
 
 ENQUEUE, OUTCOME, CONTROL, OUTCOME_WITH_NOTICE, CLOSE_ANSWERS, DIGEST, FOLLOW_UP = range(1, 8)
 NEWEST_TYPE = FOLLOW_UP
-NEWEST_VERSIONS = {ENQUEUE: 4, OUTCOME: 4, OUTCOME_WITH_NOTICE: 2, CONTROL: 3}
+NEWEST_VERSIONS = {ENQUEUE: 4, OUTCOME: 4, OUTCOME_WITH_NOTICE: 2, CONTROL: 4}
 OPEN_ANSWERS = 4        # The version of a snapshot's pieces that have no mails.
 WITH_TICKET = 3         # The version of enqueue entries whose mark names a ticket.
 WITH_TYPED_ENVELOPE = 4  # Of those that all have a mark, which may be empty or name a ticket.
@@ -22,7 +22,7 @@ RELEASED = 0x40
 HAS_FOLLOW_UPS = 0x20
 CLASSES = ("normal", "known", "bulk", "suspect", "held", "unjudged")
 CLASS_HELD, CLASS_UNJUDGED = 4, 5
-HOLD, RELEASE, REQUEUE, RECLASS, REMOVE, JUDGE = 1, 2, 3, 4, 5, 6
+HOLD, RELEASE, REQUEUE, RECLASS, REMOVE, JUDGE, REPLACE_ARCHIVE = range(1, 8)
 BODY_TYPES = ("7BIT", "8BITMIME", "BINARYMIME")
 TYPED_ENVELOPE = 6
 ROLES = ("addressee", "list_post", "list_rest", "list_member", "archive", "addressed_archive", "policy_copy", "team_sent_copy",
@@ -265,14 +265,17 @@ class QueueState:
 
     def _control(self, cursor, version):
         index, operation, mail_class, time = cursor.varint(), cursor.u8(), cursor.u8(), cursor.i64()
-        named = [cursor.varint() for _ in range(cursor.count(RECIPIENTS_MAX))] if version == 2 else []
+        named = [cursor.varint() for _ in range(cursor.count(RECIPIENTS_MAX))] if version in (2, 4) else []
         if version == 3:
             cursor.text()       # Header fields, as in the envelope.
+        archive = cursor.string() if version == 4 else ""
         cursor.end()
         mail = self.mails.get(index)
         if mail is None:
             return
-        if named:
+        if operation == REPLACE_ARCHIVE:
+            self._replace_archive(mail, time, named, archive)
+        elif named:
             self._control_named(mail, operation, mail_class, time, named)
         elif operation == REMOVE:
             del self.mails[index]
@@ -302,6 +305,14 @@ class QueueState:
             elif recipient.state == HELD and operation == RELEASE:
                 recipient.state, recipient.attempts, recipient.next_attempt, recipient.told_of_delay = WAITING, 0, time, False
         self._drop_if_done(mail)
+
+    @staticmethod
+    def _replace_archive(mail, time, named, archive):
+        for recipient in [mail.recipients[number] for number in named if number < len(mail.recipients)]:
+            if not recipient.is_over():
+                recipient.address = archive
+            if recipient.state == WAITING:
+                recipient.attempts, recipient.next_attempt = 0, time
 
     @staticmethod
     def _set_class(mail, mail_class):

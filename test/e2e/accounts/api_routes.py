@@ -200,6 +200,7 @@ REQUESTS = [
     Request("POST", "/queue/release", ADMIN, {"sender": "nobody@example.org"}),
     Request("POST", "/queue/requeue", ADMIN, {"sender": "nobody@example.org"}),
     Request("POST", "/queue/remove", ADMIN, {"sender": "nobody@example.org"}),
+    Request("POST", "/queue/replace-archive", ADMIN, {"archive": "old@example.org", "replacement": "new@example.org"}),
     Request("GET", "/trace", USER, {"address": "{address}"}),
     Request("GET", "/trace/queued", USER, {"address": "{address}"}),
     Request("GET", "/withdrawal-preview", DOMAIN_ADMIN, {"mail_id": "{id}"}),

@@ -180,9 +180,9 @@ class OwnerTest(HistoryCase):
         self.posthorn("domain", "set", "a.test", "--archive", ARCHIVE)
         self.receive("Urgent order", f"{ANN}, {ART}")
         mail = self.queued("Urgent order")["id"]
-        self.fails("the archive needs this mail", "quarantine", "delete", mail, ARCHIVE, "--yes")
+        self.fails("no such mail in the quarantine", "quarantine", "delete", mail, ARCHIVE, "--yes")
         self.log_in(ART).call("DELETE", f"/quarantine/{mail}", {"address": ART})
-        self.assertEqual([row["address"] for row in self.rows("quarantine", "list", "--text", "ORDER")], [ANN, ARCHIVE])
+        self.assertEqual([row["address"] for row in self.rows("quarantine", "list", "--text", "ORDER")], [ANN])
         self.log_in(ANN).call("POST", f"/quarantine/{mail}/release", {"address": ANN})
         self.await_mail(ARCHIVE, "Urgent order")
 

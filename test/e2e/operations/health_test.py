@@ -2,12 +2,16 @@
 
 import json
 import os
+import pathlib
 import re
 import smtplib
 import sys
+import tempfile
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from filtering.filter_test import mails, send
+from filtering.quarantine_test import WORST
 from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.full_volume import UNPACKED_SIZE, fill_volume, heavy_mail, log_in
 from fixtures.monitoring import complete_status, get_page, read_metric
@@ -18,6 +22,7 @@ from fixtures.remote_server import RemoteServer
 from cluster_nodes import form
 
 DROPPED = "posthorn_archive_dropped_copies_total"
+FAILED_COPIES = 'posthorn_queue_held_recipients{hold="failed_archive_copy"}'
 FIRST = heavy_mail("first", UNPACKED_SIZE)
 DEFERRING = "posthorn_deferring_for_space"
 LEADERLESS, UNDER_REPLICATED = "posthorn_cluster_partitions_leaderless", "posthorn_cluster_partitions_under_replicated"
@@ -97,6 +102,7 @@ class OneNodeTest(HealthCase):
         self.await_held(1)
         self.assertEqual(read_metric(node, DROPPED), 1)
         node.run("domain", "set", "example.test", "--archive", "none")
+        node.run("queue", "remove", "--all", "--archive-copies", "--yes")
         self.assert_safe()
 
     def test_a_failed_archive_copy_is_held_and_goes_only_to_an_archive(self):
@@ -109,8 +115,11 @@ class OneNodeTest(HealthCase):
         node.call("user.add", address=vault, password="a long passphrase")
         set_archive(vault)
         node.run("user", "remove", vault, "--yes")
+        node.run("alias", "add", "@example.test", BOB)
+        self.assert_critical(status(node), f"{vault} .* no such account")
         self.send(ALICE)
         self.await_held(1)
+        self.assertEqual(node.call("user.show", address=BOB)["mails"], 0, "the catch-all has the copy")
         set_archive("none")
         node.call("user.add", address=vault, password="a long passphrase")
         node.run("queue", "release", "--all")
@@ -132,15 +141,46 @@ class OneNodeTest(HealthCase):
         self.await_held(1)
         self.assertEqual(read_metric(node, DROPPED), 1)
 
-    def test_an_erased_archive_takes_its_held_copies_along(self):
-        node = self.start()
+    def test_a_failed_copy_outlasts_removals_and_its_archive_and_goes_only_to_the_archive_of_its_domain(self):
+        node, vault, foreign = self.start(), "vault@example.test", "vault@second.test"
+        node.run("domain", "add", "second.test")
+        for address in (vault, foreign):
+            node.call("user.add", address=address, password="a long passphrase")
+        node.run("domain", "set", "second.test", "--archive", foreign)
         node.run("domain", "set", "example.test", "--archive", BOB)
         node.run("user", "quota", BOB, "--bytes", "1")
         self.send(ALICE)
         self.await_held(1)
-        node.run("domain", "set", "example.test", "--archive", "none")
+        (mail,) = node.call("queue.list", hold="failed_archive_copy")["mails"]
+        self.assertIn("not removed", node.run("queue", "remove", "--all", "--yes").stderr)
+        self.assertIn("--archive-copies", node.run("queue", "remove", mail["id"], "--yes", check=False).stderr)
+        self.assertIn("is no archive", node.run("queue", "replace-archive", BOB, vault, check=False).stderr)
+        self.assertIn("left 1 mail", node.run("queue", "replace-archive", BOB, foreign).stdout)
+        node.run("domain", "set", "example.test", "--archive", vault)
+        node.run("queue", "replace-archive", BOB, vault, "--dry-run")
         node.run("user", "erase", BOB, "--yes")
-        self.await_held(0)
+        self.assertIn("held (failed_archive_copy)", node.run("queue", "show", mail["id"]).stdout)
+
+        self.assertIn("of 1 mail", node.run("queue", "replace-archive", BOB, vault).stdout)
+        wait_until(lambda: node.call("status")["queue"]["mails"] == 0, "an empty queue")
+        self.assertEqual([node.call("user.show", address=address)["mails"] for address in (vault, foreign)], [1, 0])
+        self.assertIn(f"replaced by {vault}", node.run("trace", mail["id"]).stdout)
+        self.assert_safe()
+
+    def test_the_archive_gets_what_a_site_script_discards_and_what_is_removed_from_the_quarantine(self):
+        script = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "before.sieve")
+        script.write_text('if header :is "subject" "hello" { discard; }')
+        node = self.start(top=f'filter.held_at = 8\nsieve.before = ["{script}"]')
+        node.run("domain", "set", "example.test", "--archive", BOB)
+        self.send(ALICE)
+        send(node, WORST, sender=ALICE, recipients=[ALICE])
+        self.await_held(3)
+        node.run("queue", "remove", "--hold", "quarantine", "--yes")
+        wait_until(lambda: node.call("user.show", address=BOB)["mails"] == 2, "both copies in the archive")
+        self.assertEqual(list(mails(node, "Junk", BOB)), ["worst"])
+        node.stop()
+        node.start()
+        self.assertIn("a site script discards is held", str(status(node)["warnings"]))
 
     def test_an_archive_on_another_server_that_rejects_copies(self):
         remote = self.enterContext(RemoteServer())
@@ -151,27 +191,28 @@ class OneNodeTest(HealthCase):
         await_log(node, " mail_dropped ")
         self.await_held(1)
         self.assertEqual(read_metric(node, DROPPED), 1)
-        self.assert_critical(status(node), "vault@far.test cannot be delivered")
         remote.behaviour = "ok"
-        remote.hang_up()
-        self.send(ALICE)
-        wait_until(lambda: status(node)["health"] == "warning", "that the archive takes copies again")
-        self.assertIn("copies for an archive are held", str(status(node)["warnings"]))
-        node.run("queue", "release", "--recipient", "vault@far.test")
+        node.stop()
+        node.start()
+        self.assert_critical(status(node), r"could not be delivered, such as \S+ for vault@far.test \(5")
+        self.assertEqual(read_metric(node, FAILED_COPIES), 1)
+        node.run("queue", "release", "--hold", "failed_archive_copy")
         wait_until(lambda: node.call("status")["queue"]["mails"] == 0, "an empty queue")
-        self.assertEqual(len(remote.mails), 2)
+        self.assertEqual(len(remote.mails), 1)
+        self.assert_safe()
 
     @unittest.skipUnless(FAKETIME, "no libfaketime")
     def test_a_large_quarantine_that_does_not_expire(self):
-        node = self.start(top='filter.held_days = 0\nfilter.digest = "07:00"', deliver="workers = 0", smtp='path = "queue"')
+        node = self.start(top='filter.held_days = 0\nfilter.digest = "07:00"\nfilter.held_at = 8', deliver="workers = 0", smtp='path = "queue"')
+        self.send(*(f"bob+{number}@example.test" for number in range(500)))
+        node.run("queue", "hold", "--all")  # It does not count.
 
         def assert_warns(expected):
             self.assertEqual("the quarantine keeps growing" in str(status(node)["warnings"]), expected)
             self.assertEqual(read_metric(node, "posthorn_quarantine_growing"), expected)
             self.assert_safe()
         for expected in (False, True):
-            self.send(*(f"alice+{number}@example.test" for number in range(500)))
-            node.run("queue", "hold", "--all")
+            send(node, WORST, sender=ALICE, recipients=[f"alice+{number}@example.test" for number in range(500)])
             assert_warns(expected)
         node.change_config("held_days = 0", "held_days = 30")
         node.run("reload")
@@ -209,6 +250,12 @@ class ClusterTest(HealthCase, ClusterCase):
             first.run("queue", "flush")  # The first attempt may meet a change of leader.
             return first.call("queue.list", state="held")["mails"]
         wait_until(is_held, "the held copy", PATIENCE)
+        vault = "vault@example.test"
+        first.call("user.add", address=vault, password="a long passphrase")
+        first.run("domain", "set", "example.test", "--archive", vault)
+        self.assert_all_say(nodes, "copies for an archive are held")
+        self.assertIn("of 1 mail", nodes[2].run("queue", "replace-archive", BOB, vault).stdout)
+        wait_until(lambda: first.call("user.show", address=vault)["mails"] == 1, "the copy in the new archive", PATIENCE)
 
     def test_each_node_reports_the_trouble_of_any(self):
         first, second, small = nodes = self.form_with("128MiB", "128MiB", "64MiB")

@@ -37,7 +37,7 @@ MEMORY, MEMORY_MAX = "posthorn_process_resident_memory_bytes", "posthorn_process
 FDS, FDS_MAX = "posthorn_process_open_fds", "posthorn_process_max_fds"
 UNDER_REPLICATED, NODES = "posthorn_cluster_partitions_under_replicated", "posthorn_cluster_nodes"
 NO_ROOM = 'posthorn_cluster_losses_without_room{{kind="{}"}}'.format
-DROPPED = "posthorn_archive_dropped_copies_total"
+FAILED_COPIES = 'posthorn_queue_held_recipients{hold="failed_archive_copy"}'
 
 # promtool's clock begins in 1970. A series has a sample every five minutes, and is a number or in promtool's notation.
 STEPS = 18
@@ -78,7 +78,7 @@ CASES = {
     "PosthornReplicasAreFull": lasting("posthorn_deferring_for_space"),
     "PosthornMemoryIsShort": ([{MEMORY: 81, MEMORY_MAX: 100}], [{MEMORY: 79, MEMORY_MAX: 100}]),
     "PosthornDescriptorsAreShort": ([{FDS: 81, FDS_MAX: 100}], [{FDS: 79, FDS_MAX: 100}]),
-    "PosthornArchiveDropsCopies": ([{DROPPED: BRIEFLY}], [{DROPPED: LONG_AGO}]),
+    "PosthornArchiveDropsCopies": ([{FAILED_COPIES: BRIEFLY}], [{FAILED_COPIES: 0}]),
     "PosthornQuarantineGrows": lasting("posthorn_quarantine_growing"),
     "PosthornPartitionsHaveNoLeader": lasting("posthorn_cluster_partitions_leaderless"),
     "PosthornPartitionsLackReplicas": ([{UNDER_REPLICATED: 1, NODES: 3}],

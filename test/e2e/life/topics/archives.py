@@ -1,4 +1,4 @@
-"""A domain of its own gets a spread archive, which must keep its copies, and one that is held, across a kill. Sent mail is copied."""
+"""A domain of its own gets a spread archive, which must keep its copies, and one that is held for the archive before it, across a kill. Sent mail is copied."""
 
 from life.checks import compare
 from life.clients import PASSWORD, NotYet
@@ -23,31 +23,32 @@ def archive_across_a_kill(site: Site, domain: str, mails: list[str], victim: int
         compare(site, f"the copies in {archive}", found, [(mail,) for mail in mails])
 
     def check_held() -> None:
-        rows = site.rows("queue.list", "mails", recipient=archive, state="held", subjects=True)
+        rows = site.rows("queue.list", "mails", recipient=former, hold="failed_archive_copy", subjects=True)
         if {row.get("subject") for row in rows} != {mails[0]}:
-            raise NotYet(f"{archive} has the held copies {rows}, and should have {mails[0]}")
+            raise NotYet(f"{former} has the held copies {rows}, and should have {mails[0]}")
         shown = site.command("queue.show", id=rows[0]["id"])["recipients"]
         compare(site, f"the roles of {mails[0]}", [(mails[0], row["role"]) for row in shown if row["address"] == archive],
                 [(mails[0], "archive")])
-    clerk, archive = f"clerk@{domain}", f"archive@{domain}"
+    clerk, former, archive = (f"{name}@{domain}" for name in ("clerk", "former", "archive"))
     site.command("domain.add", domain=domain)
-    for address in (clerk, archive):
+    for address in (clerk, former, archive):
         site.command("user.add", address=address, password=PASSWORD)
-    site.command("domain.set", domain=domain, archive=archive)
-    site.command("user.quota", address=archive, bytes_max=1)
+    site.command("domain.set", domain=domain, archive=former)
+    site.command("user.quota", address=former, bytes_max=1)
     send(site, "smtp", mails[0], [clerk])
     site.persist(check_held)
-    site.command("user.quota", address=archive, bytes_max="none")
+    site.command("domain.set", domain=domain, archive=archive)
     site.command("user.spread_archive", address=archive)
     send(site, "smtp", mails[1], [clerk])
     kill(site, victim, 0)
     recover(site)
     send(site, "smtp", mails[2], [clerk])
     site.persist(check_held)
-    site.command("queue.release", recipient=archive)
+    site.command("queue.remove", recipient=former)
+    site.command("queue.replace_archive", archive=former, replacement=archive)
     site.persist(check)
     site.command("domain.set", domain=domain, archive="none")
-    for address in (clerk, archive):
+    for address in (clerk, former, archive):
         site.command("user.remove", address=address, purge=True)
     site.command("domain.remove", domain=domain)
 
