@@ -203,7 +203,8 @@ class OneNodeTest(HealthCase):
 
     @unittest.skipUnless(FAKETIME, "no libfaketime")
     def test_a_large_quarantine_that_does_not_expire(self):
-        node = self.start(top='filter.held_days = 0\nfilter.digest = "07:00"\nfilter.held_at = 8', deliver="workers = 0", smtp='path = "queue"')
+        node = self.start(top='filter.held_days = 0\nfilter.digest = "07:00"\nfilter.held_at = 8',
+                          deliver="workers = 0", smtp='path = "queue"')
         self.send(*(f"bob+{number}@example.test" for number in range(500)))
         node.run("queue", "hold", "--all")  # It does not count.
 

@@ -1,4 +1,4 @@
-"""A domain of its own gets a spread archive, which must keep its copies, and one that is held for the archive before it, across a kill. Sent mail is copied."""
+"""A domain's spread archive keeps its copies across a kill, and gets the held one of its predecessor. Sent mail is copied."""
 
 from life.checks import compare
 from life.clients import PASSWORD, NotYet
