@@ -130,8 +130,8 @@ mail::Form FormKnownTo(const replog::Log& log, replog::PartitionId partition) {
   return is_known ? mail::Form::kTyped : mail::Form::kOld;
 }
 
-mail::Envelope InKnownForm(const replog::Log& log, replog::PartitionId partition, mail::Envelope envelope) {
-  envelope.form = std::min(envelope.form, FormKnownTo(log, partition));
+mail::Envelope InForm(Form form, mail::Envelope envelope) {
+  envelope.form = std::min(envelope.form, form);
   return envelope;
 }
 

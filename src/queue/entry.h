@@ -40,8 +40,8 @@ enum class Operation : std::uint8_t {
 // The newest form of entries and snapshots that all replicas of a queue partition can read.
 mail::Form FormKnownTo(const replog::Log& log, replog::PartitionId partition);
 
-// Returns the envelope in that form. One in Form::kOld keeps that, because it may lack the roles of its archives.
-mail::Envelope InKnownForm(const replog::Log& log, replog::PartitionId partition, mail::Envelope envelope);
+// Returns the envelope in this form. One in Form::kOld keeps that, because it may lack the roles of its archives.
+mail::Envelope InForm(Form form, mail::Envelope envelope);
 
 struct EnqueueEntry {
   base::WallTime queued_at;

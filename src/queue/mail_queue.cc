@@ -118,8 +118,9 @@ async::Task<base::Result<QueueId>> MailQueue::EnqueueInto(replog::PartitionId pa
   const base::WallTime queued_at = date.value_or(state_->clock->WallNow());
   // The date may be from a node whose clock has jumped since its last heartbeat.
   if (date) base::NotePeerTime(*state_->clock, *date);
+  // Until a node that has just started knows the cluster's version, its log would refuse a typed enqueue entry.
   draft.meta = EnqueueEntry{.queued_at = queued_at,
-                            .envelope = InKnownForm(*state_->log, partition, std::move(envelope)),
+                            .envelope = InForm(FormKnownTo(*state_->log, partition), std::move(envelope)),
                             .mark = std::move(mark)}
                    .Encode();
   draft.body = std::move(body);
@@ -168,7 +169,7 @@ Claim MailQueue::MakeClaim(std::uint32_t item) const {
   Claim claim{.id = id,
               .destination = state_->strings.Text(state_->scheduler.DestinationOf(item)),
               .cls = mail->cls,
-              .envelope = EnvelopeOf(id.partition, *mail),
+              .envelope = EnvelopeOf(*mail),
               .recipients = {},
               .queued_at = state_->QueuedAt(*mail),
               .body = state_->Find(id.partition)->mails().BodyOf(*mail)};
@@ -292,8 +293,7 @@ async::Task<base::Result<>> MailQueue::WriteEntry(const Claim* claim, OutcomeEnt
     draft.need = mffs::Need::kAccepted;
     OutcomeWithNoticeEntry both{
         .outcome = std::move(outcome),
-        .notice = {.queued_at = state_->clock->WallNow(),
-                   .envelope = InKnownForm(*state_->log, claim->id.partition, notice->envelope)}};
+        .notice = {.queued_at = state_->clock->WallNow(), .envelope = InForm(FormToWrite(), notice->envelope)}};
     draft.meta = both.Encode();
     draft.body = std::move(notice->body);
   } else {
@@ -314,11 +314,11 @@ async::Task<base::Result<>> MailQueue::WriteEntry(const Claim* claim, OutcomeEnt
 
 async::Task<base::Result<>> MailQueue::FollowUp(QueueId id, std::uint32_t recipient, std::uint8_t slot, Notice mail) {
   CHECK(slot < kFollowUpSlots);
-  const FollowUpEntry entry{.cause = id.index,
-                            .recipient = recipient,
-                            .slot = slot,
-                            .mail = {.queued_at = state_->clock->WallNow(),
-                                     .envelope = InKnownForm(*state_->log, id.partition, std::move(mail.envelope))}};
+  const FollowUpEntry entry{
+      .cause = id.index,
+      .recipient = recipient,
+      .slot = slot,
+      .mail = {.queued_at = state_->clock->WallNow(), .envelope = InForm(FormToWrite(), std::move(mail.envelope))}};
   if (!state_->Of(id.partition).state->TakesFollowUp(entry)) co_return base::Result<>();
   CO_RETURN_IF_ERROR(
       co_await state_->log->Propose(id.partition, {.type = static_cast<std::uint8_t>(EntryType::kFollowUp),

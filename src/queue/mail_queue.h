@@ -380,7 +380,7 @@ class MailQueue final : public replog::StateMachine {
  private:
   class State;
 
-  mail::Envelope EnvelopeOf(replog::PartitionId partition, const MailState& mail) const;
+  mail::Envelope EnvelopeOf(const MailState& mail) const;
   QueuedMail Describe(QueueId id, const MailState& mail) const;
   // Ends its rest.
   async::Task<void> Wake(replog::PartitionId partition);

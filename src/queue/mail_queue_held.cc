@@ -131,7 +131,7 @@ async::Task<base::Result<>> MailQueue::TellOfHeld(replog::PartitionId partition,
   draft.stream = mffs::Stream::kTransit;
   draft.meta = DigestEntry{.named = std::move(named),
                            .digest = {.queued_at = state_->clock->WallNow(),
-                                      .envelope = InKnownForm(*state_->log, partition, std::move(digest.envelope))}}
+                                      .envelope = InForm(FormToWrite(), std::move(digest.envelope))}}
                    .Encode();
   draft.body = std::move(digest.body);
   CO_RETURN_IF_ERROR(co_await state_->log->Propose(partition, std::move(draft)));

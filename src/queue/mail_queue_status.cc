@@ -3,7 +3,6 @@
 #include <iterator>
 #include <utility>
 
-#include "queue/entry.h"
 #include "queue/mail_queue.h"
 #include "queue/mail_queue_state.h"
 
@@ -27,7 +26,7 @@ void MailQueue::SetArchiveFinder(std::function<void(mail::Envelope*)> finder) {
   state_->archive_finder = std::move(finder);
 }
 
-mail::Envelope MailQueue::EnvelopeOf(replog::PartitionId partition, const MailState& mail) const {
+mail::Envelope MailQueue::EnvelopeOf(const MailState& mail) const {
   mail::Envelope envelope = mail.Envelope(state_->strings);
   if (envelope.form == Form::kTyped || !state_->archive_finder) return envelope;
   state_->archive_finder(&envelope);
@@ -39,7 +38,7 @@ mail::Envelope MailQueue::EnvelopeOf(replog::PartitionId partition, const MailSt
             FailedCopy::kArchive;
     if (is_copy) envelope.recipients[i].role = mail::Role::kArchive;
   }
-  envelope.form = FormKnownTo(*state_->log, partition);
+  envelope.form = FormToWrite();
   return envelope;
 }
 
@@ -48,7 +47,7 @@ QueuedMail MailQueue::Describe(QueueId id, const MailState& mail) const {
   const Scheduler& scheduler = state_->scheduler;
   QueuedMail described{.id = id,
                        .cls = mail.cls,
-                       .envelope = EnvelopeOf(id.partition, mail),
+                       .envelope = EnvelopeOf(mail),
                        .queued_at = state_->QueuedAt(mail),
                        .size_bytes = mail.size_bytes(),
                        .recipients = {},
