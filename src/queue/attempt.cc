@@ -147,6 +147,10 @@ Attempt SeenBy(Attempt attempt, Reader reader) {
     attempt.actions.clear();
     attempt.actions_left_out = 0;
     attempt.is_cut = false;
+    // An address that she has named may be an archive, which is not for her to know.
+    attempt.failed_copy = FailedCopy::kNone;
+    if (attempt.hold == Hold::kFailedArchiveCopy || attempt.hold == Hold::kFailedCopy)
+      attempt.hold = Hold::kUnbounceable;
   }
   for (Action& action : attempt.actions) {
     if (!action.is_of_site || reader == Reader::kAdministrator) continue;

@@ -60,6 +60,11 @@ TEST(Attempts, ASenderGetsTheReasonOfARejectionWithoutItsRule) {
   EXPECT_EQ(Render(attempt, Reader::kSender), "5.7.1 rejected: no {sieve: ads}");
 }
 
+TEST(Attempts, ASenderDoesNotLearnThatAnAddressIsAnArchive) {
+  const Attempt attempt{.hold = Hold::kFailedArchiveCopy, .answer = "550 no", .failed_copy = FailedCopy::kArchive};
+  EXPECT_EQ(SeenBy(attempt, Reader::kSender), (Attempt{.hold = Hold::kUnbounceable, .answer = "550 no"}));
+}
+
 TEST(Attempts, ARefusedRedirectWasNotSent) {
   EXPECT_THAT(FiledByRules().SentRedirects(), ElementsAre("audit@a.test"));
 }

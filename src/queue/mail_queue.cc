@@ -259,8 +259,10 @@ async::Task<base::Result<>> MailQueue::Write(const Claim* claim, const std::vect
                                              std::optional<Notice> notice) {
   // Removed by an operator meanwhile, or nothing to say.
   if (decisions->empty() || state_->FindMail(claim->id) == nullptr) co_return base::Result<>();
-  OutcomeEntry outcome{
-      .mail = claim->id.index, .attempted_at = state_->clock->WallNow(), .recipients = {}, .form = FormToWrite()};
+  OutcomeEntry outcome{.mail = claim->id.index,
+                       .attempted_at = state_->clock->WallNow(),
+                       .recipients = {},
+                       .form = FormKnownTo(*state_->log, claim->id.partition)};
   std::size_t bytes = 0;
   for (const Decision& decision : *decisions) {
     if (decision.state == RecipientState::kHeld) {

@@ -246,7 +246,8 @@ class MailQueue final : public replog::StateMachine {
   // Writes decisions and the notice about them in one entry, so that no crash loses the one or doubles the other; a
   // recipient without a decision was not tried and stays due. Without the notice, or without room for it, recipients
   // that it should speak of stay waiting, or are delivered and nobody is told.
-  // Errors: as Enqueue; nothing is recorded then, and the claim goes on: record it again, or give it back.
+  // Errors: as Enqueue. The claim goes on then: record it again, or give it back. Of outcomes that need several entries
+  // some may be recorded, but never those of the notice.
   async::Task<base::Result<>> Record(Claim claim, std::vector<Decision> decisions, std::optional<Notice> notice);
   // The same without a notice: who fails is held.
   async::Task<base::Result<>> Record(Claim claim, std::vector<RecipientOutcome> outcomes);
@@ -259,7 +260,7 @@ class MailQueue final : public replog::StateMachine {
   // No claim comes and nothing can be recorded: until a restart, or since another node has the partition in its care.
   bool IsReadOnly(replog::PartitionId partition = replog::kFirstQueuePartition) const;
   replog::BodyWriter NewNoticeBody();
-  // Returns the newest form of attempts that all nodes can read.
+  // Returns the newest form in which all nodes can read snapshots and answers. Entries follow FormKnownTo().
   Form FormToWrite() const;
   // Ends a claim of which nothing is recorded: it is due again at once.
   void GiveBack(const Claim& claim);

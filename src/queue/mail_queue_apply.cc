@@ -128,6 +128,7 @@ void MailQueue::ApplyEnqueue(const replog::EntryView& entry, QueuePartition* par
                                    {"to", enqueue.envelope.recipients.front().address},
                                    {"reason", kNoTicket}});
   }
+  if (enqueue.envelope.form == Form::kTyped) state_->has_seen_typed = true;
   MailState* mail = partition->Enqueue(entry.index, enqueue, entry.cls, entry.body);
   partition->LeaveAnswerOpen(entry.index, enqueue);
   state_->CountIn(entry.partition, *mail);
@@ -247,7 +248,7 @@ base::Result<> MailQueue::LoadSnapshotPiece(replog::PartitionId id, std::string_
     }
     if (is_first) place.first = saved->index;
     place.last = saved->index;
-    if (saved->form == Form::kTyped) state_->has_seen_typed = true;
+    if (saved->form == Form::kTyped || saved->envelope.form == Form::kTyped) state_->has_seen_typed = true;
     MailState* mail = partition->Load(*saved);
     state_->CountIn(id, *mail);
     state_->Schedule(id, mail, saved->envelope);

@@ -29,7 +29,7 @@ class MailQueue::State {
   const base::Clock* const clock;
   const Router router;
   MailQueueOptions options;     // `retry` and `delay_notice_after` change by SetRetry().
-  bool has_seen_typed = false;  // An outcome or a snapshot had typed attempts, so all nodes can read them.
+  bool has_seen_typed = false;  // An entry or a snapshot was typed, so all nodes can read that form.
   SharedStrings strings;
   Scheduler scheduler;
   base::Random random;

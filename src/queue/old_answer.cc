@@ -67,7 +67,9 @@ void ReadStatus(std::string_view text, Attempt* attempt) {
 // Reads what follows the target: `\Seen (rule "News", main:4) not sent: why`. A place without a rule stays in the
 // detail.
 void ReadRest(std::string_view rest, Action* action) {
-  const std::size_t refusal = std::min(rest.find(" not sent"), rest.find(" kept instead"));
+  // The name of a rule may contain these words.
+  const std::size_t from = rest.contains("\", ") ? rest.find("\", ") : 0;
+  const std::size_t refusal = std::min(rest.find(" not sent", from), rest.find(" kept instead", from));
   if (refusal != std::string_view::npos) {
     action->is_refused = true;
     action->result = rest.substr(refusal + 1);

@@ -35,7 +35,7 @@ TEST(OldAnswers, AreShownAndWrittenAsTheyWere) {
 TEST(OldAnswers, GiveFoldersRulesAndRefusals) {
   const Attempt attempt = ReadOldAnswer(
       R"x(2.0.0 delivered {sieve: fileinto "A b" (rule "News", m:1); redirect a@b.test (m:2) not sent: forbidden; )x"
-      "redirect c@d.test (m:3)}",
+      R"x(redirect c@d.test (rule "Mail not sent to me", m:3)})x",
       {.state = RecipientState::kDelivered});
   EXPECT_EQ(attempt.filing, Filing::kByActions);
   EXPECT_EQ(attempt.actions.at(0),

@@ -72,7 +72,9 @@ void HideFiling(const std::set<std::string>& seen, json::value* value) {
     return SetAttempt(SeenBy(std::move(attempt), queue::Reader::kRecipient), mail::Form::kTyped, &row);
   // A mail that went to the INBOX without the queue has no answer, and must not differ from one that went to Junk.
   if (attempt.answer.empty() && StringIn(row, "now") == "delivered") attempt.filing = queue::Filing::kInbox;
-  SetAttempt(SeenBy(std::move(attempt), queue::Reader::kSender), mail::Form::kTyped, &row);
+  attempt = SeenBy(std::move(attempt), queue::Reader::kSender);
+  SetAttempt(attempt, mail::Form::kTyped, &row);
+  if (attempt.hold.has_value() && row.contains("hold")) row["hold"] = ToString(*attempt.hold);
   for (const std::string_view name : {"now", "state"}) {
     if (StringIn(row, name) == "discarded") row[name] = "delivered";
   }
