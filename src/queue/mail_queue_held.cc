@@ -1,5 +1,5 @@
-// What is done for single recipients of held mail, what they are told of it, and how a mail is removed. The calls here
-// see to it that an archive's copy is never dropped along the way.
+// What is done for single recipients of held mail, what they are told of it, and how a mail is removed. Only
+// RemoveWhole() drops an archive's copy.
 #include <algorithm>
 #include <iterator>
 #include <utility>

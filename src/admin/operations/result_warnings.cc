@@ -49,7 +49,7 @@ Sentences WarnOfQuarantined(const json::value& /*count*/, const json::object& /*
 }
 
 Sentences WarnOfArchiveCopies(const json::value& /*count*/, const json::object& /*result*/) {
-  return {"copies for an archive are not removed; `posthorn queue list` shows those that are still queued"};
+  return {"copies for an archive are not removed: they go to the archive, or stay in `posthorn queue list`"};
 }
 
 Sentences WarnOfQuota(const json::value& is_over, const json::object& result) {

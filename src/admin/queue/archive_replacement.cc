@@ -19,7 +19,7 @@
 namespace admin {
 namespace {
 
-// Each waits for the disk on its own.
+// The mails of one request. Each of their changes waits for the disk on its own.
 constexpr std::uint64_t kReplacedMax = 100;
 
 std::vector<std::uint32_t> CopiesFor(const store::SiteTable& table, const queue::QueuedMail& mail,

@@ -175,7 +175,8 @@ std::vector<std::uint32_t> QueueChanges::ReleasableRecipients(const Order& order
   for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
     const RecipientStatus& recipient = mail.recipients[i];
     if (!recipient.last.hold || IsWaitingPost(recipient) || !order.selection.MatchesHold(mail, recipient)) continue;
-    if (order.takes_reviewed || !queue::AwaitsReview(*recipient.last.hold)) held.push_back(i);
+    const bool is_reviewed = order.takes_reviewed && order.selection.MatchesRecipient(mail, recipient);
+    if (is_reviewed || !queue::AwaitsReview(*recipient.last.hold)) held.push_back(i);
   }
   return held;
 }
@@ -266,6 +267,13 @@ Task<void> QueueChanges::ApplyInBatch(Order order, QueueId id, std::shared_ptr<B
 }
 
 Task<Result<>> QueueChanges::Apply(Order order, QueueId id) {
+  // The leader of a node's queue may run a program that neither keeps an archive's copy nor knows kRemoveWhole.
+  if (IsRemoval(order.verb) && replog::IsOfNodeQueue(id.partition) && queues_.FormToShow() != mail::Form::kTyped) {
+    ASSIGN_OR_CO_RETURN(const std::optional<QueuedMail> mail, co_await queues_.Show(id));
+    if (mail && !queue::ArchiveCopiesLeft(*mail).empty())
+      co_return Error(Errc::kUnsupported, "this mail has a copy for an archive; upgrade all nodes before removing it");
+    order.verb = Verb::kRemove;
+  }
   if (order.verb != Verb::kRelease) co_return co_await queues_.Change(id, order.verb, std::move(order.by));
   ASSIGN_OR_CO_RETURN(const std::optional<QueuedMail> mail, co_await queues_.Show(id));
   if (!mail) co_return NoSuchQueuedMail(id);

@@ -120,6 +120,7 @@ async::Task<base::Result<>> Bounces::Record(queue::Claim claim, std::vector<queu
   for (std::size_t i = 0; i < decisions.size(); ++i) {
     const mail::Recipient& recipient = claim.envelope.recipients[outcomes[i].recipient];
     if (HoldFailedCopy(recipient.role, outcomes[i], &decisions[i])) continue;
+    if (HasFailed(outcomes[i]) && co_await KeepsForwarded(&claim, &decisions[i])) continue;
     if (mail::RulesOf(recipient.role).is_hidden_from_sender) continue;
     const std::optional<mail::DsnAction> action = Settle(claim, outcomes[i], &decisions[i]);
     if (!action.has_value()) continue;
@@ -163,6 +164,21 @@ bool Bounces::HoldFailedCopy(mail::Role role, const queue::RecipientOutcome& out
   decision->attempt.hold = is_archive ? queue::Hold::kFailedArchiveCopy : queue::Hold::kFailedCopy;
   if (is_archive && options_.metrics.failed_archive_copies != nullptr) options_.metrics.failed_archive_copies->Add();
   return true;
+}
+
+async::Task<bool> Bounces::KeepsForwarded(const queue::Claim* claim, queue::Decision* decision) const {
+  constexpr std::chrono::minutes kRetryAfter{5};
+  if (decision->state != queue::RecipientState::kHeld || !options_.return_to_forwarder) co_return false;
+  const base::Result<bool> is_kept = co_await options_.return_to_forwarder(claim, decision->recipient);
+  if (is_kept && !*is_kept) co_return false;
+  decision->state = is_kept ? queue::RecipientState::kBounced : queue::RecipientState::kWaiting;
+  decision->attempt.hold.reset();
+  if (is_kept) {
+    decision->attempt.answer += "; the mail stays with the account that forwards it";
+  } else {
+    decision->next_attempt = clock_->WallNow() + kRetryAfter;
+  }
+  co_return true;
 }
 
 std::optional<mail::DsnAction> Bounces::Settle(const queue::Claim& claim, const queue::RecipientOutcome& outcome,

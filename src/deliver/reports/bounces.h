@@ -69,6 +69,8 @@ class Bounces {
  private:
   // Holds a copy that has failed for good, if its role asks for that. Returns whether it has.
   bool HoldFailedCopy(mail::Role role, const queue::RecipientOutcome& outcome, queue::Decision* decision) const;
+  // Returns whether the failure needs no bounce, because the mail stays with the account that has forwarded it.
+  async::Task<bool> KeepsForwarded(const queue::Claim* claim, queue::Decision* decision) const;
   // Settles what is told of one recipient, if anything, and notes it in the decision.
   std::optional<mail::DsnAction> Settle(const queue::Claim& claim, const queue::RecipientOutcome& outcome,
                                         queue::Decision* decision) const;
