@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "accounts/archive/hold_copies.h"
 #include "deliver/local/claimed_bytes.h"
 #include "mail/digest.h"
@@ -34,8 +37,10 @@ async::Task<base::Result<>> KeepQueuedForBypassed(QueuedHoldCopies world, const 
       .time = world.clock->WallNow(),
       .need = mffs::Need::kAccepted,
       .write_body = [&bytes, claim](replog::BodyWriter writer) { return bytes.Copy(claim->cls, std::move(writer)); }};
-  // A queued id is unique in a partition, so it could serve only one account there.
-  copy.delivery_id = {.form = mail::DeliveryId::Form::kDirect, .bytes = mail::DigestOf(claim->envelope.id)};
+  // A queued id is unique in a partition, so it could serve only one account there. Redirects keep the id of their
+  // cause, but their scripts may have edited them.
+  const std::string identity = fmt::format("{} {}", claim->envelope.id, fmt::join(claim->envelope.redirectors, " "));
+  copy.delivery_id = {.form = mail::DeliveryId::Form::kDirect, .bytes = mail::DigestOf(identity)};
   smtp::NamedRecipients recipients{.sender = claim->envelope.sender, .named = std::move(named), .reached = {}};
   co_return co_await smtp::KeepCopiesForBypassed(world.mail, std::move(world.book), std::move(recipients),
                                                  std::move(copy));
