@@ -44,6 +44,16 @@ mail::Role RoleOfTarget(std::string_view prefix) {
   return prefix.contains("\nX-Envelope-From: ") ? mail::Role::kArchive : mail::Role::kAddressee;
 }
 
+// The trace is read by the administrators of all recipients, so it names nothing that holds for only some of them.
+std::string VerdictOfTargets(std::span<const store::DeliverEntry::Target> targets) {
+  std::vector<std::string> lines;
+  for (const store::DeliverEntry::Target& target : targets) {
+    if (lines.empty() || RoleOfTarget(target.prefix) != mail::Role::kArchive)
+      lines.push_back(mail::FindVerdict(target.prefix));
+  }
+  return mail::SharedVerdictOf(lines);
+}
+
 // A redirect keeps the envelope of its cause, but its recipients are the choice and the secret of the rule's owner.
 void AttributeToRule(mail::Envelope* envelope) {
   envelope->auth_account = envelope->owner.address;
@@ -120,7 +130,7 @@ std::optional<Event> EventOfMailboxEntry(const replog::EntryView& entry) {
               .about = {},
               .recipients = {},
               .aliases = {direct.aliases.begin(), direct.aliases.end()},
-              .verdict = mail::FindVerdict(direct.delivery.targets.front().prefix),
+              .verdict = VerdictOfTargets(direct.delivery.targets),
               .headline = {.footer = FooterOutcomeIn(direct.delivery.targets.front().prefix)}});
   for (const store::DeliverEntry::Target& target : direct.delivery.targets) {
     arrival.recipients.push_back({std::string(WithoutBrackets(FieldIn(target.prefix, "Delivered-To: "))),

@@ -155,6 +155,13 @@ async::Task<std::uint32_t> Trainer::LearnAll(const LabelledMails* mails) {
   co_return learned;
 }
 
+bool Trainer::WasReportedBy(std::string_view account, std::string_view bytes) const {
+  const KeptMail mail = ReadKeptMail(bytes);
+  const learn::MailText text = learn::ReadExcerpt(mail.excerpt);
+  const std::string user = world_.classifier->names().Of(account);
+  return classifier().TaughtOf({.message = mail.text, .user = user, .text = &text}) == true;
+}
+
 async::Task<learn::Lesson> Trainer::Learn(std::string bytes, Label label, std::string account) {
   const KeptMail mail = ReadKeptMail(bytes);
   const std::vector<std::string_view> facts(mail.facts.begin(), mail.facts.end());

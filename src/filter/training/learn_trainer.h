@@ -92,6 +92,8 @@ class Trainer final : public Labels {
   // The same of a mail that the caller has: its excerpt (kept_excerpt.h). Without an account it is
   // an operator who speaks, for all. Returns when it is learned.
   async::Task<learn::Lesson> Learn(std::string bytes, Label label, std::string account = {});
+  // Whether the account's last label of this very mail says spam.
+  bool WasReportedBy(std::string_view account, std::string_view bytes) const;
   // Teaches the site's learner, and makes no report. False: the mail was learned lately, or people have labelled it or
   // reported mail like it.
   async::Task<bool> LearnImplicit(ImplicitLesson lesson);

@@ -54,11 +54,14 @@ std::optional<SenderDecision> DecisionOf(std::string_view message, Label label, 
 }
 
 std::vector<std::string> UnblockedBy(std::string_view message, Label label, const LabelledState& state) {
-  // A message also leaves Junk when it is filed as evidence, and an answer may only tell its sender to stop.
-  const bool is_wanted =
-      state.is_released || (state.is_in_inbox && (state.flags.system & store::Flags::kAnswered) == 0);
-  if (label != Label::kGood || !is_wanted) return {};
+  // A message also leaves Junk when it is filed as evidence.
+  if (label != Label::kGood || !(state.is_in_inbox || state.is_released)) return {};
   const SavedMail saved = ReadSavedMail(message);
+  // An answer gives the same label, and may only tell the sender to stop. So an answered message must have been in Junk.
+  if ((state.flags.system & store::Flags::kAnswered) != 0 && !state.was_reported) {
+    const auto verdict = mail::ReadVerdict(mail::FindVerdict(message.substr(0, message.size() - saved.text.size())));
+    if (!verdict || !HasReasonNamed(*verdict, kBadSenderReason)) return {};
+  }
   std::vector<std::string> senders;
   for (std::string& address : SenderAddressesOf(saved.text.substr(0, mail::HeaderSize(saved.text)), saved.sender)) {
     if (!address.empty() && std::ranges::count(senders, address) == 0) senders.push_back(std::move(address));

@@ -61,5 +61,19 @@ TEST(SenderDecision, IsNeitherMadeNorTakenBackByAForgery) {
   }
 }
 
+TEST(SenderDecision, NotJunkEndsABlockButAnAnswerDoesNot) {
+  const std::string blocked = StoredOfAnn("suspect; score 12.0; bad_sender 12.0", "", "spf=none");
+  const std::string older = StoredOfAnn("normal; score 0.0", "");
+  const store::Flags answered{store::Flags::kAnswered, {}};
+  const std::vector<std::string> ann{"ann@remote.test"};
+  EXPECT_EQ(UnblockedBy(blocked, Label::kGood, {.is_in_inbox = true}), ann);
+  EXPECT_EQ(UnblockedBy(blocked, Label::kGood, {.is_released = true}), ann);
+  EXPECT_EQ(UnblockedBy(blocked, Label::kGood, {.flags = answered, .is_in_inbox = true}), ann);
+  EXPECT_EQ(UnblockedBy(older, Label::kGood, {.flags = answered, .is_in_inbox = true, .was_reported = true}), ann);
+  EXPECT_TRUE(UnblockedBy(older, Label::kGood, {.flags = answered, .is_in_inbox = true}).empty());
+  EXPECT_TRUE(UnblockedBy(blocked, Label::kGood, {}).empty()) << "filed as evidence";
+  EXPECT_TRUE(UnblockedBy(blocked, Label::kNotSpam, {.is_in_inbox = true}).empty());
+}
+
 }  // namespace
 }  // namespace filter

@@ -106,7 +106,7 @@ std::string PointsText(double points) {
 }
 
 std::string MakeVerdictFields(const Verdict& verdict, double spam_from) {
-  const bool is_spam = verdict.cls == Class::kSuspect || verdict.cls == Class::kHeld;
+  const bool is_spam = IsSpamClass(verdict.cls);
   const std::string score = PointsText(verdict.score);
   std::string ours;
   std::string status;
@@ -188,6 +188,20 @@ std::optional<Verdict> ReadVerdict(std::string_view line) {
     if (part == 0 && line.empty()) return std::nullopt;
   }
   return verdict;
+}
+
+std::string SharedVerdictOf(std::span<const std::string> lines) {
+  if (lines.empty()) return {};
+  if (std::ranges::count(lines, lines.front()) == std::ssize(lines)) return lines.front();
+  Verdict shared = ReadVerdict(lines.front()).value_or(Verdict());
+  for (const std::string& line : lines.subspan(1)) {
+    const Verdict other = ReadVerdict(line).value_or(Verdict());
+    if (BetterClassOf(shared.cls, other.cls) == shared.cls) shared.cls = other.cls;
+    std::erase_if(shared.reasons, [&other](const Reason& one) { return std::ranges::count(other.reasons, one) == 0; });
+  }
+  shared.score = 0;
+  for (const Reason& reason : shared.reasons) shared.score += reason.weight;
+  return FindVerdict(MakeVerdictFields(shared, 0));
 }
 
 }  // namespace mail

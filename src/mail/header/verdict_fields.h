@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -38,5 +39,7 @@ bool IsOwnVerdictField(std::string_view name);
 std::string FindVerdict(std::string_view header);
 // Reads such a line. Nothing: it is none. Details are as they were written.
 std::optional<Verdict> ReadVerdict(std::string_view line);
+// Returns the line of what holds for all copies with these verdicts: the worst class, and the reasons that all have.
+std::string SharedVerdictOf(std::span<const std::string> lines);
 
 }  // namespace mail

@@ -111,5 +111,12 @@ TEST(VerdictFields, AreNotReadFromOtherText) {
   }
 }
 
+TEST(VerdictFields, CopiesShareOnlyTheReasonsThatAllHave) {
+  const std::vector<std::string> lines{"known; score -3.0; correspondent -4.0 (a friend); no_date 1.0",
+                                       "normal; score 3.0; bad_reputation 2.0; no_date 1.0"};
+  EXPECT_EQ(SharedVerdictOf(lines), "normal; score 1.0; no_date 1.0");
+  EXPECT_EQ(SharedVerdictOf(std::span(lines).first(1)), lines.front());
+}
+
 }  // namespace
 }  // namespace mail

@@ -87,6 +87,7 @@ async::Task<void> KeepDecisionOfLabel(Node::Parts* parts, const filter::Labelled
     if (!states || states->empty()) co_return;
     state.flags = states->front().flags;
     if (mails->label == filter::Label::kGood) state.is_in_inbox = co_await AreInInbox(parts, mails);
+    state.was_reported = state.is_in_inbox && parts->teacher->WasReportedBy(mails->account, message);
   }
   co_await EndBlocks(parts, mails->account, filter::UnblockedBy(message, mails->label, state));
   co_await KeepDecision(parts, mails->account, filter::DecisionOf(message, mails->label, state));
