@@ -98,8 +98,10 @@ class NodeCopyVerdict : public testing::Test {
   std::string DrawMessage(const std::string& name, const std::string& sender) {
     std::string words;
     for (int i = 1; i <= 40; ++i) words += Word() + (i % 8 == 0 ? "\r\n" : " ");
-    std::string text = fmt::format("From: {} <{}>\r\nTo: friends@example.test\r\nSubject: {}\r\n", name, sender, Word());
-    if (!OneIn(3)) text += fmt::format("Date: Thu, 24 Dec 2026 06:00:00 +0000\r\nMessage-ID: <{}@far.test>\r\n", Word());
+    std::string text =
+        fmt::format("From: {} <{}>\r\nTo: friends@example.test\r\nSubject: {}\r\n", name, sender, Word());
+    if (!OneIn(3))
+      text += fmt::format("Date: Thu, 24 Dec 2026 06:00:00 +0000\r\nMessage-ID: <{}@far.test>\r\n", Word());
     text += "MIME-Version: 1.0\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\r\n" + words;
     if (OneIn(3)) text += "--b\r\nContent-Type: application/octet-stream; name=\"tool.exe\"\r\n\r\nMZ\r\n";
     text += "--b--\r\n";
@@ -118,7 +120,8 @@ class NodeCopyVerdict : public testing::Test {
     if (drawn.blocks || OneIn(4)) List(reader, sender, drawn.blocks ? Opinion::kBad : Opinion::kGood);
     if (drawn.has_written) WriteTo(reader, name, sender);
     if (OneIn(4)) WriteTo(reader, name, Word() + "@elsewhere.test");
-    if (OneIn(4)) rig_->Run(rig_->parts().teacher->Learn(text, OneIn(3) ? filter::Label::kGood : filter::Label::kSpam, reader));
+    if (OneIn(4))
+      rig_->Run(rig_->parts().teacher->Learn(text, OneIn(3) ? filter::Label::kGood : filter::Label::kSpam, reader));
     return drawn;
   }
 

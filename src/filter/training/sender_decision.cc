@@ -57,7 +57,8 @@ std::vector<std::string> UnblockedBy(std::string_view message, Label label, cons
   // A message also leaves Junk when it is filed as evidence.
   if (label != Label::kGood || !(state.is_in_inbox || state.is_released)) return {};
   const SavedMail saved = ReadSavedMail(message);
-  // An answer gives the same label, and may only tell the sender to stop. So an answered message must have been in Junk.
+  // An answer gives the same label, and may only tell the sender to stop. So an answered message must have been in
+  // Junk.
   if ((state.flags.system & store::Flags::kAnswered) != 0 && !state.was_reported) {
     const auto verdict = mail::ReadVerdict(mail::FindVerdict(message.substr(0, message.size() - saved.text.size())));
     if (!verdict || !HasReasonNamed(*verdict, kBadSenderReason)) return {};

@@ -24,7 +24,7 @@ struct LabelledState {
   store::Flags flags{};
   bool is_in_inbox = false;
   bool was_reported = false;  // Its user has called this very message spam before.
-  bool is_released = false;  // From the quarantine.
+  bool is_released = false;   // From the quarantine.
 };
 
 // `message` is as it lies in a mailbox.

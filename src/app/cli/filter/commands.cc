@@ -50,7 +50,7 @@ async::Task<mail::Verdict> JudgeAlone(const LocalFilter* local, filter::SavedMai
   filter::KnownSenders senders(local->world.clock);
   senders.SetFiles(local->sender_files);
   filter::Rules rules = local->rules;
-  rules.steps.push_back(std::make_shared<filter::KnownStep>(&senders, rules.suspect_from));
+  rules.steps.push_back(std::make_shared<filter::KnownStep>(&senders));
   filter::Filter filter(local->world, std::move(rules));
   const filter::Arrival arrival{.client_ip = saved.client_ip, .helo = saved.helo, .sender = saved.sender};
   const std::unique_ptr<filter::Inspection> inspection = filter.Inspect(arrival);
