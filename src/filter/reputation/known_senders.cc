@@ -140,9 +140,11 @@ bool KnownSenders::MayHaveBlocklists() const {
 bool KnownSenders::BlocksInside(std::string_view account, const std::string& sender) const {
   if (account.empty() || sender == account) return false;
   const auto hold = lock_.ToRead();
-  const bool is_colleague = mail::DomainOf(sender) == mail::DomainOf(account);
-  return (is_colleague ? lists_.FindExactly(account, sender, listed_rows_)
-                       : lists_.Find(account, sender, listed_rows_)) == Opinion::kBad;
+  if (lists_.Find(account, sender, listed_rows_) != Opinion::kBad) return false;
+  if (lists_.FindExactly(account, sender, listed_rows_) == Opinion::kBad) return true;
+  const std::string own_domain(mail::DomainOf(account));
+  return OwnedDomainOf(mail::DomainOf(sender)) != OwnedDomainOf(own_domain) ||
+         lists_.Find(account, "@" + own_domain, listed_rows_) != Opinion::kBad;
 }
 
 bool KnownSenders::Allows(std::string_view account, const Identities& senders) const {

@@ -108,6 +108,7 @@ TEST_F(KnownSendersTest, ABlockHoldsInsideTheSiteUnlessItIsOfTheOwnAddressOrDoma
   EXPECT_TRUE(senders_.BlocksInside(kAlice, "dan@other.test"));
   EXPECT_FALSE(senders_.BlocksInside(kAlice, "alice@example.test"));
   EXPECT_FALSE(senders_.BlocksInside(kAlice, "carol@example.test"));
+  EXPECT_FALSE(senders_.BlocksInside(kAlice, "carol@hr.example.test"));
   EXPECT_FALSE(senders_.BlocksInside(kBob, "dan@other.test"));
 }
 

@@ -32,11 +32,20 @@ std::string LinesOnSenderFiles(const std::string& config_path) {
   return lines;
 }
 
+// Says why the block does not hold for all mail, if it is of the user's own address or domain.
+std::string NoteOnBlock(const json::object& entry) {
+  const std::string user = TextOf(entry, "user");
+  const std::string sender = TextOf(entry, "sender");
+  if (user != sender && !user.ends_with("@" + sender) && !user.ends_with("." + sender)) return {};
+  return "this holds only for mail from outside, because it would block the user too; block colleagues by address\n";
+}
+
 Result<> PutSender(const char* opinion, CommandCall* call) {
   call->arguments["opinion"] = opinion;
   ASSIGN_OR_RETURN(const json::object put, call->Call());
-  if (!call->PrintsJson(put))
-    call->invocation.Print(fmt::format("{} is {} for {}\n", Printable(TextOf(put, "sender")), opinion, ForWhom(put)));
+  if (call->PrintsJson(put)) return {};
+  call->invocation.Print(fmt::format("{} is {} for {}\n{}", Printable(TextOf(put, "sender")), opinion, ForWhom(put),
+                                     std::string_view(opinion) == "bad" ? NoteOnBlock(put) : ""));
   return {};
 }
 
@@ -64,9 +73,9 @@ Result<> ListSenders(CommandCall* call) {
 // clang-format off
 void AppendSenderSubcommands(std::vector<Subcommand>* commands) {
   commands->insert(commands->end(), {
-      {"good", Of<op::SendersPut>("Allowlist a sender: mail that passes SPF or DKIM is never treated as spam"),
+      {"good", Of<op::SendersPut>("Allowlist a sender: mail that passes SPF or DKIM gets 20 points less"),
        {"ann@example.org", "example.org --user alice@example.test"}, std::bind_front(PutSender, "good")},
-      {"bad", Of<op::SendersPut>("Blocklist a sender: mail always goes to Junk"),
+      {"bad", Of<op::SendersPut>("Blocklist a sender: mail from outside, and with --user a colleague's, goes to Junk"),
        {"news@example.org --user alice@example.test", "x.test"}, std::bind_front(PutSender, "bad")},
       {"forget", Of<op::SendersRemove>(), {"ann@example.org"}, Say("forgot {sender}")},
       {"senders", Of<op::SendersList>(), {"", "--user alice@example.test --json"}, ListSenders},

@@ -238,7 +238,7 @@ std::vector<ConfigKey> FilterPolicyKeys() {
        "SPF or DKIM authenticates the sender.",
        kReload, kFile},
       {"filter.bad_senders", &C::filter_bad_senders,
-       "Blocklist (blacklist) file in the same format. Mail from these senders always goes to Junk.", kReload, kFile},
+       "Blocklist (blacklist) file in the same format. Incoming mail of these senders goes to Junk.", kReload, kFile},
       {"filter.spam_traps", &C::filter_spam_traps,
        "Spam trap addresses, which only spammers write to. They need no account. The filter learns their mail as spam "
        "immediately.",
