@@ -189,6 +189,7 @@ posthorn_e2e(external_filters filtering/external_filters_test.py MODULES filter/
 posthorn_e2e(filter_learning filtering/filter_learning_test.py MODULES filter/learn filter/training)
 posthorn_e2e(filter_model filtering/filter_model_test.py MODULES filter/learn filter/training node/filter)
 posthorn_e2e(first_day filtering/first_day_test.py MODULES filter)
+posthorn_e2e(copy_verdicts filtering/copy_verdicts_test.py MODULES filter deliver smtp/intake node/filter)
 posthorn_e2e(floors defaults/floors_test.py MODULES filter smtp/intake smtp/submission node/filter node/health)
 posthorn_e2e(impersonation filtering/impersonation_test.py MODULES filter/impersonation filter/flood deliver/local)
 posthorn_e2e(implicit_labels filtering/implicit_labels_test.py MODULES filter/training app/transfer)

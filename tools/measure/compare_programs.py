@@ -2,8 +2,9 @@
 """Compares two programs of Posthorn by processor time a mail, which is steadier than throughput on a shared machine.
 
 The two run in turns, the later one first in every second pair; the figure of a case is the median of the pairwise ratios.
-The cases are those of bench/protocols/smtp.py, and `relay` as in bench/protocols/relay.py. These run only if they are named: `mailbox` and `day` of
-bench/protocols/imap.py, by CPU time a command, and `real` as in bench/filter/real.py with an ECDSA certificate, which needs DATA and root.
+The cases are those of bench/protocols/smtp.py, and `relay` as in bench/protocols/relay.py. These run only if they are named:
+`mailbox` and `day` of bench/protocols/imap.py, by CPU time a command, `to-40` and `to-40-blocked` of
+bench/filter/many_recipients.py, and `real` as in bench/filter/real.py with an ECDSA certificate, which needs DATA and root.
 
 Usage: compare_programs.py [--pairs 10] [--seconds 4] [--bar 1.05] BEFORE AFTER [CASE ...]
 Exit code 1 if a ratio is above the bar.
@@ -20,6 +21,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path += [str(ROOT / "bench/filter"), str(ROOT / "bench/lib"), str(ROOT / "bench/protocols")]
 
 import imap  # noqa: E402
+import many_recipients  # noqa: E402
 import peers  # noqa: E402  pylint: disable=wrong-import-position
 import real_site  # noqa: E402
 import relay  # noqa: E402  pylint: disable=wrong-import-position
@@ -27,6 +29,7 @@ import smtp  # noqa: E402  pylint: disable=wrong-import-position
 from bench_lib import cpu_seconds, settle_disk  # noqa: E402
 
 IMAP_CASES = ("mailbox", "day")
+BLOCKERS = {"to-40": 0, "to-40-blocked": 4}
 
 
 def measure_imap(case: str, seconds: float) -> float:
@@ -50,6 +53,8 @@ def measure(case: str, seconds: float) -> float:
     """Processor microseconds a mail, or a command, of the program that POSTHORN names."""
     if case in IMAP_CASES:
         return measure_imap(case, seconds)
+    if case in BLOCKERS:
+        return many_recipients.measure(seconds, BLOCKERS[case])
     if case == "real":
         return measure_real(seconds)
     if case == "relay":
@@ -90,7 +95,7 @@ def main() -> None:
     parser.add_argument("--measure", action="store_true", help=argparse.SUPPRESS)
     parser.add_argument("before")
     parser.add_argument("after")
-    parser.add_argument("cases", nargs="*", choices=[[], *smtp.CASES, "relay", *IMAP_CASES, "real"])
+    parser.add_argument("cases", nargs="*", choices=[[], *smtp.CASES, "relay", *IMAP_CASES, *BLOCKERS, "real"])
     arguments = parser.parse_args()
     if "real" in arguments.cases and (code := real_site.run_in_own_network(sys.argv)) is not None:
         sys.exit(code)

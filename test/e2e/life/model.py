@@ -103,7 +103,7 @@ class Account:
     has_rules: bool = False  # Those of the console.
     delegates: set[str] = field(default_factory=set)  # The ids of those who may send as this account.
     grants: dict[str, Grant] = field(default_factory=dict)  # By the id of the reader.
-    confirmed: set[str] = field(default_factory=set)  # The senders on its allowlist.
+    confirmed: set[str] = field(default_factory=set)  # The senders on its allowlist or blocklist.
     choice: str = ""  # The latest one that it has made in the webmail.
     mails: dict[str, Copy] = field(default_factory=dict)
     deleted: dict[str, Copy] = field(default_factory=dict)
