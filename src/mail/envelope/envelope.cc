@@ -142,10 +142,10 @@ void EncodeInVersion(const Envelope& envelope, std::uint8_t version, std::string
 }  // namespace
 
 std::string_view NameOf(Origin origin) {
-  constexpr std::array<std::string_view, std::to_underlying(kLastOrigin) + 1> kNames{
+  constexpr std::array<std::string_view, std::to_underlying(kLastOrigin) + 1> kOriginNames{
       "smtp",   "submission",        "lmtp",         "jmap",      "calendar", "rule", "rule_report", "list",
       "notice", "postmaster_notice", "dmarc_report", "tls_report"};
-  return kNames.at(std::to_underlying(origin));
+  return kOriginNames.at(std::to_underlying(origin));
 }
 
 void Encode(const Envelope& envelope, std::string& out) {

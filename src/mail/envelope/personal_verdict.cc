@@ -17,7 +17,7 @@ namespace mail {
 namespace {
 
 // A personal field begins with one of these words, or with the tags of its readers.
-constexpr std::string_view kAll = "all";
+constexpr std::string_view kEveryAccount = "all";
 constexpr std::string_view kCommon = "common";
 constexpr std::string_view kEvidence = "evidence";
 constexpr std::string_view kApproved = "approved";
@@ -119,9 +119,9 @@ std::string FieldsForQueue(std::string_view fields, std::string_view mail_id, co
   if (!is_shared) {
     result = Rewrite(fields, common, {}) + OwnVerdictFields(mail_id, verdicts, common, by_group);
   } else if (*shared == verdicts.common) {
-    result = Rewrite(fields, common, {}) + PersonalField(kAll, "");
+    result = Rewrite(fields, common, {}) + PersonalField(kEveryAccount, "");
   } else {
-    result = Rewrite(fields, by_group.begin()->first->fields, {}) + PersonalField(kAll, "") +
+    result = Rewrite(fields, by_group.begin()->first->fields, {}) + PersonalField(kEveryAccount, "") +
              VerdictField(kCommon, verdicts.spam_from, common);
   }
   return result + fmt::format("{}: {}; {}\r\n", kPersonalField, kEvidence, base::EncodeBase64(verdicts.evidence));
@@ -165,7 +165,7 @@ void DropPersonalVerdict(Envelope* envelope) {
 StoredVerdicts::StoredVerdicts(std::string_view fields, std::string_view mail_id) : fields_(fields), mail_id_(mail_id) {
   for (const std::string_view body : FindHeaders(fields, kPersonalField)) {
     const std::string_view head = HeadOf(body);
-    if (head == kAll) {
+    if (head == kEveryAccount) {
       is_for_all_ = true;
     } else if (head == kApproved) {
       approval_ = Approval::kApproved;
