@@ -1,4 +1,4 @@
-"""A user confirms a sender as the webmail's button does, or blocks one, and takes that back. checks.py compares the lists after each step."""
+"""A user confirms a sender, or blocks one, and takes that back. checks.py compares the lists after each step."""
 
 from life.driver import Site
 from life.model import require
