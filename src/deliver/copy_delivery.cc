@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -11,6 +12,7 @@
 #include "mail/envelope/personal_verdict.h"
 #include "mail/header/header.h"
 #include "mail/header/verdict_fields.h"
+#include "mail/header/warnings.h"
 #include "queue/answer_words.h"
 
 namespace deliver {
@@ -57,7 +59,7 @@ class CopySorter {
     if (const mail::OwnVerdict* const own = stored_.Find(account.empty() ? recipient.address : account)) {
       AddOwn(index, *own);
     } else if (account.empty()) {
-      AddCommon(index, claim_.cls);
+      AddCommon(index, recipient.role == mail::Role::kListPost ? ClassOfPost() : claim_.cls);
     } else {
       unjudged_.emplace(index, std::move(account));
     }
@@ -88,11 +90,20 @@ class CopySorter {
     header.resize(mail::HeaderSize(header));
     const auto senders = filter::SenderAddressesOf(header, claim_.envelope.sender);
     std::erase_if(unjudged_, [&](const auto& one) {
-      const std::optional<mail::OwnVerdict> own = judging_->judge->JudgeUnfiltered(one.second, senders);
+      // Behind an alias or a list, the envelope sender may be its owner.
+      const bool is_named =
+          claim_.envelope.recipients[one.first].sent_to.empty() && claim_.envelope.redirectors.empty();
+      const auto own = judging_->judge->JudgeUnfiltered(one.second, std::span(senders).first(is_named ? 2 : 1));
       if (own) parts_[{own->verdict.cls, stored_.FieldsWith(*own)}].push_back(one.first);
       return own.has_value();
     });
     co_return base::Result<>();
+  }
+
+  // A redirect has the class of its account's copy, and that account's allowlist must not decide for a list.
+  mail::Class ClassOfPost() const {
+    const bool is_spam = common_ && mail::IsSpamClass(common_->cls) && stored_.approval() == mail::Approval::kNone;
+    return is_spam && mail::HasPersonalVerdicts(claim_.envelope.fields) ? common_->cls : claim_.cls;
   }
 
   void AddCommon(std::uint32_t recipient, mail::Class cls) {
@@ -121,11 +132,14 @@ class CopySorter {
     parts_[{cls, std::move(fields)}].push_back(recipient);
   }
 
-  // Whoever has approved a message has overruled the common verdict, but not a reader's blocklist.
+  // Whoever has approved a message has overruled the common verdict, but has not seen a reader's blocklist or contacts.
   bool IsLiftedByApproval(const mail::Verdict& own) const {
+    const auto is_personal_junk = [](const mail::Reason& reason) {
+      return reason.name == filter::kBadSenderReason || reason.name == mail::kImpersonationReason ||
+             reason.name == mail::kReplyToLookalikeReason;
+    };
     return stored_.approval() == mail::Approval::kApproved && mail::IsSpamClass(own.cls) && common_ &&
-           mail::IsSpamClass(common_->cls) &&
-           std::ranges::count(own.reasons, filter::kBadSenderReason, &mail::Reason::name) == 0;
+           mail::IsSpamClass(common_->cls) && std::ranges::none_of(own.reasons, is_personal_junk);
   }
 
   bool IsReleased(std::uint32_t recipient) {

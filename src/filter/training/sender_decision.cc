@@ -63,8 +63,11 @@ std::vector<std::string> UnblockedBy(std::string_view message, Label label, cons
     const auto verdict = mail::ReadVerdict(mail::FindVerdict(message.substr(0, message.size() - saved.text.size())));
     if (!verdict || !HasReasonNamed(*verdict, kBadSenderReason)) return {};
   }
+  // Behind an alias or a list, Return-Path may name its owner.
+  const bool is_named = !mail::FindHeader(message.substr(0, message.size() - saved.text.size()), "X-Original-To");
+  const std::string envelope = is_named ? saved.sender : SendersOfKept(message).back().address;
   std::vector<std::string> senders;
-  for (std::string& address : SenderAddressesOf(saved.text.substr(0, mail::HeaderSize(saved.text)), saved.sender)) {
+  for (std::string& address : SenderAddressesOf(saved.text.substr(0, mail::HeaderSize(saved.text)), envelope)) {
     if (!address.empty() && std::ranges::count(senders, address) == 0) senders.push_back(std::move(address));
   }
   return senders;

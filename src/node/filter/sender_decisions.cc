@@ -9,7 +9,9 @@
 
 #include "accounts/listed_senders.h"
 #include "base/log.h"
+#include "filter/impersonation/parties.h"
 #include "filter/training/sender_decision.h"
+#include "mail/address/address_domain.h"
 #include "mail/address/spam_trap.h"
 #include "node/accounts/account_service.h"
 #include "node/node_parts.h"
@@ -51,10 +53,14 @@ async::Task<void> EndBlocks(Node::Parts* parts, std::string account, std::vector
   for (const std::string& sender : senders) {
     if (lists == nullptr || OpinionOf(*parts, account, sender) != Opinion::kBad) continue;
     base::Result<> ended = co_await lists->Remove(account, sender);
-    // A block of the whole domain stays, and this address becomes its exception.
-    if (OpinionOf(*parts, account, sender) == Opinion::kBad)
+    // A block of the whole domain stays, and this address becomes its exception. The bounce address of another domain
+    // does not, because all customers of a mail service may share it.
+    const bool is_authors =
+        filter::OwnedDomainOf(mail::DomainOf(sender)) == filter::OwnedDomainOf(mail::DomainOf(senders.front()));
+    if (is_authors && OpinionOf(*parts, account, sender) == Opinion::kBad)
       ended = co_await lists->Put({.user = account, .sender = sender, .opinion = Opinion::kGood});
-    if (!ended) base::LogWarning("allowlist_unchanged", {{"account", account}, {"why", ended.error().message()}});
+    if (ended || ended.error().code() == base::Errc::kNotFound) continue;
+    base::LogWarning("allowlist_unchanged", {{"account", account}, {"why", ended.error().message()}});
   }
 }
 

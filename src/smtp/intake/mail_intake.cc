@@ -271,7 +271,7 @@ void MailIntake::LookForBlocks() {
   if (!transaction_.copy_verdicts().evidence.empty() || !services_.judge->MayBlockUnfiltered()) return;
   const std::string head = body_->CopyHead();
   const auto senders =
-      filter::SenderAddressesOf(std::string_view(head).substr(0, mail::HeaderSize(head)), transaction_.return_path());
+      filter::SenderAddressesOf(std::string_view(head).substr(0, mail::HeaderSize(head)), transaction_.sender());
   const auto blocks = [&](const Accepted& accepted) {
     return accepted.has_own_verdict() && services_.judge->JudgeUnfiltered(accepted.account, senders);
   };

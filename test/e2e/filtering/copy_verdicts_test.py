@@ -111,6 +111,21 @@ class CopyVerdicts(unittest.TestCase):
         self.assertEqual(write("supper"), ("INBOX", "INBOX"))
         self.node.run("filter", "forget", "example.test", "--user", BOB)
 
+    def test_a_block_of_a_lists_owner_does_not_hit_its_other_authors(self):
+        self.decide("bad", FORWARDER, BOB)
+        self.node.run("list", "add", "owned@example.test", ALICE, BOB, "--owner", FORWARDER, "--list-fields")
+        submit(self.node, ["owned@example.test"], f"From: {ALICE}\r\nSubject: agenda\r\n\r\nagenda\r\n")
+        self.assertEqual(self.place(BOB, "agenda"), "INBOX")
+
+    def test_a_redirecting_accounts_allowlist_does_not_pass_spam_by_a_moderator(self):
+        import_accounts(self.node, ["relay@example.test"])
+        self.node.run("list", "add", "vetted@example.test", BOB, "--run-by", CY, "--moderation", "everybody")
+        self.node.run("sieve", "put", "relay@example.test", "main", "-", "--activate", stdin='redirect "vetted@example.test";')
+        self.decide("good", "pushy@remote.test", "relay@example.test")
+        self.send("pushy@remote.test", ["relay@example.test"], "doubtful post")
+        wait_until(lambda: self.node.call("list.posts", address="vetted@example.test")["posts"], "the post waits")
+        self.assertEqual([post["reason"] for post in self.node.call("list.posts", address="vetted@example.test")["posts"]], ["spam"])
+
     def test_not_junk_makes_an_exception_of_a_blocked_domain(self):
         self.decide("bad", "remote.test", ELSEWHERE)
         self.addCleanup(self.node.run, "filter", "forget", "remote.test", "--user", ELSEWHERE)
