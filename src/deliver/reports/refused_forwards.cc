@@ -41,9 +41,25 @@ async::Task<base::Result<std::string>> FindReceivingAccount(const ForwardsWorld*
   co_return refusal ? std::string() : account;
 }
 
+// A list has a role of its own, which does not say whether the account has kept a copy. Two copies are better than
+// none.
+bool NeedsWayBack(const routing::AddressBook& book, const mail::Envelope& envelope, const mail::Recipient& failed) {
+  if (envelope.redirectors.empty()) return false;
+  if (failed.role != mail::Role::kListPost) return failed.role == mail::Role::kForwarded;
+  // In the batch of an outer list the alias is that list, and in a redirect it is the account.
+  return std::ranges::any_of(envelope.aliases,
+                             [&](const std::string& alias) {
+                               const auto address = mail::Address::Parse(alias, mail::kStoredAddress);
+                               return address && book.AccountOf(*address) == envelope.redirectors.back();
+                             }) &&
+         std::ranges::count(envelope.recipients, mail::Role::kForwarded, &mail::Recipient::role) == 0;
+}
+
 // Only the first target counts, so that the account gets one copy if several of them fail.
 bool DivertsAllTo(const routing::Expansion& alias, const std::string& key, const std::string& target) {
-  return !alias.has_list && !alias.destinations.empty() && alias.destinations.front().address.ToString() == target &&
+  if (alias.destinations.empty()) return false;
+  const routing::Destination& first = alias.destinations.front();
+  return (!alias.has_list || first.is_list) && first.address.ToString() == target &&
          std::ranges::count(alias.destinations, key, &routing::Destination::account) == 0;
 }
 
@@ -73,10 +89,11 @@ async::Task<base::Result<bool>> ReturnToForwarder(ForwardsWorld world, const que
                                                   std::uint32_t recipient) {
   const mail::Recipient& failed = claim->envelope.recipients[recipient];
   std::string account;
-  if (failed.role == mail::Role::kForwarded && !claim->envelope.redirectors.empty()) {
+  if (NeedsWayBack(*world.tables, claim->envelope, failed)) {
     ASSIGN_OR_CO_RETURN(account,
                         co_await FindReceivingAccount(&world, claim->envelope.redirectors.back(), claim->queued_at));
-  } else if (failed.role == mail::Role::kAddressee || failed.role == mail::Role::kListMember) {
+  } else if (failed.role == mail::Role::kAddressee || failed.role == mail::Role::kListMember ||
+             failed.role == mail::Role::kListPost) {
     ASSIGN_OR_CO_RETURN(account, co_await FindDivertedAccount(&world, &failed, claim->queued_at));
   }
   if (account.empty()) co_return false;

@@ -157,6 +157,16 @@ class ForwardingTest(ForwardingCase):
         self.assertEqual([self.subjects_of(account) for account in (ALICE, BOB, CAROL, dave)],
                          [["direct"], ["direct"], ["direct", "by a list"], ["direct"]])
 
+    def test_a_forward_that_another_domains_list_refuses_stays_with_its_user(self) -> None:
+        self.start_site()
+        self.posthorn("domain", "add", "second.test")
+        self.posthorn("list", "add", "board@second.test", "member@home.test", "--members-only")
+        for alias in (TEAM, CAROL):
+            self.posthorn("alias", "add", alias, "board@second.test")
+        self.put(BOB, f'redirect "{TEAM}";')
+        for account in (BOB, CAROL):
+            self.assertEqual((self.leaves_to("refused", account), self.subjects_of(account)), ([], ["refused"]))
+
     def test_forwarding_to_a_leaver_is_named_and_status_warns_until_it_is_mended(self) -> None:
         def await_warning(is_there: bool) -> None:
             wait_until(lambda: (f"reaches nobody: {ALICE};" in self.node.run("status", check=False).stdout) == is_there, "status")
