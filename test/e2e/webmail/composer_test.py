@@ -487,8 +487,9 @@ class ComposerTest(WritingCase):
         self.assertIn("Styled", self.subjects_of(BOB, "Sent"))
 
     def check_an_attached_forward_with_blind_copies(self) -> None:
-        for subject, field in (("Discreet", "Bcc"), ("Recorded", "X-Envelope-To")):
-            self.store([f"{field}: {CAROL}\r\n".encode() + bytes(letter(subject, BOB, ALICE))])
+        for subject, field, value in (("Discreet", "Bcc", CAROL), ("Recorded", "X-Envelope-To", CAROL),
+                                      ("Known", "X-Posthorn-Verdict", "known; score -4.0; correspondent -4.0")):
+            self.store([f"{field}: {value}\r\n".encode() + bytes(letter(subject, BOB, ALICE))])
             self.read(subject)
             self.choose("More for this message", "Forward as attachment")
             self.see(f"{subject}.eml", WINDOW)

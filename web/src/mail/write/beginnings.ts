@@ -12,7 +12,7 @@ import { ownAccount } from "../store/accounts";
 import { BODY_ARGUMENTS } from "../store/bodies";
 import { withoutBidiControls } from "../ui/people";
 import { displayAddress, distinct, exactIdentity, identityFor, isCatchAll, keyOf, parseMailto } from "./addresses";
-import { withoutBlindCopies } from "./blind_copies";
+import { isPersonalVerdict, withoutBlindCopies } from "./blind_copies";
 import { htmlToText, textToHtml } from "./conversion";
 import { withoutDirection } from "./direction";
 import { post } from "./draft_server";
@@ -36,8 +36,9 @@ import type { Answer, Attachment, Content, Identity } from "./types";
 
 /** An archive's or a policy's copy names all recipients there. */
 const ENVELOPE = "header:X-Envelope-To";
+const VERDICT = "header:X-Posthorn-Verdict";
 
-type Original = Email & EmailBody & MarkFields & { [ENVELOPE]?: string | null };
+type Original = Email & EmailBody & MarkFields & { [ENVELOPE]?: string | null; [VERDICT]?: string | null };
 
 const NAME_LENGTH_MAX = 60;
 
@@ -122,7 +123,7 @@ const PROPERTIES =
 /** Unlike the store's, its text is never cut off. */
 function addWhole(batch: Batch, accountId: Id, id: Id): () => Original {
   const values = { ...BODY_ARGUMENTS, maxBodyValueBytes: undefined };
-  const properties = [...PROPERTIES.split(" "), ...MARK_PROPERTIES, ENVELOPE];
+  const properties = [...PROPERTIES.split(" "), ...MARK_PROPERTIES, ENVELOPE, VERDICT];
   const get = batch.add("Email/get", { accountId, ids: [id], properties, ...values });
   return () => {
     if (!get.result.list[0]) throw new JmapError("notFound");
@@ -209,8 +210,8 @@ async function asAttachment(mail: Original, from: Id, accountId: Id): Promise<At
   const { subject, blobId, size } = mail;
   const words = withoutBidiControls(subject ?? "").replace(/[\p{Cc}\s\\/:*?"<>|]+/gu, " ");
   const name = `${[...words].slice(0, NAME_LENGTH_MAX).join("").trim() || "message"}.eml`;
-  const hasBcc = !!(mail.bcc ?? mail[ENVELOPE]);
-  const place = hasBcc ? await uploadWithoutBlindCopies(blobId, from, accountId) : placeOf(blobId, from, accountId);
+  const hasSecret = !!(mail.bcc ?? mail[ENVELOPE]) || isPersonalVerdict(mail[VERDICT] ?? "");
+  const place = hasSecret ? await uploadWithoutBlindCopies(blobId, from, accountId) : placeOf(blobId, from, accountId);
   return { key: crypto.randomUUID(), name, type: "message/rfc822", size, isInline: false, ...place };
 }
 
