@@ -30,7 +30,7 @@ enum class Suspicion : std::uint8_t {
 };
 
 // How far the recipient knows an address.
-enum class Acquaintance : std::uint8_t {
+enum class Familiarity : std::uint8_t {
   kStranger,
   kAnswered,  // Only replied to, which is just what a fraud is after.
   kTrusted,
@@ -91,14 +91,14 @@ class ImpersonationCheck {
 
   std::optional<Impersonation> OfAuthor(const ClaimedAddress& author) const {
     if (IsInside(author) || IsSignedByOwnDomain(author.party)) return std::nullopt;
-    const Acquaintance acquaintance = AcquaintanceWith(author.party.address);
-    if (acquaintance == Acquaintance::kTrusted) return std::nullopt;
+    const Familiarity familiarity = FamiliarityWith(author.party.address);
+    if (familiarity == Familiarity::kTrusted) return std::nullopt;
     const Resemblance found = Resemble(author, author.names);
     std::optional<Impersonation> result;
-    if (IsJunk(found.suspicion, acquaintance, author.names)) {
+    if (IsJunk(found.suspicion, familiarity, author.names)) {
       result = WarningFor(mail::kImpersonationReason, "a known name at " + Describe(author, found));
       result->is_junk = true;
-    } else if (acquaintance == Acquaintance::kStranger && !RepliesGoToOriginal(author.names)) {
+    } else if (familiarity == Familiarity::kStranger && !RepliesGoToOriginal(author.names)) {
       result = OfStranger(author, found);
     }
     return result && !addressee_.AllowsAuthor() ? result : std::nullopt;
@@ -106,14 +106,14 @@ class ImpersonationCheck {
 
   std::optional<Impersonation> OfReplyTo(const ClaimedAddress& reply_to, const ClaimedAddress& author) const {
     if (!IsDiverted(reply_to, author) || IsInside(reply_to)) return std::nullopt;
-    const Acquaintance acquaintance = AcquaintanceWith(reply_to.party.address);
-    if (acquaintance == Acquaintance::kTrusted) return std::nullopt;
+    const Familiarity familiarity = FamiliarityWith(reply_to.party.address);
+    if (familiarity == Familiarity::kTrusted) return std::nullopt;
     const Resemblance found = ResembleAsReplyTo(reply_to, author);
     std::optional<Impersonation> result;
-    if (IsJunk(found.suspicion, acquaintance, {})) {
+    if (IsJunk(found.suspicion, familiarity, {})) {
       result = WarningFor(mail::kReplyToLookalikeReason, "replies go to " + Describe(reply_to, found));
       result->is_junk = true;
-    } else if (acquaintance == Acquaintance::kStranger && IsChangeInThread(reply_to, author)) {
+    } else if (familiarity == Familiarity::kStranger && IsChangeInThread(reply_to, author)) {
       result = WarningFor(mail::kReplyToChangedReason,
                           fmt::format("replies go to {}, and no longer to the sender", reply_to.party.address),
                           kPointsOfChangedReplyTo);
@@ -137,17 +137,16 @@ class ImpersonationCheck {
   }
 
   // A correspondent from before contacts were kept has no entry.
-  Acquaintance AcquaintanceWith(const std::string& address) const {
+  Familiarity FamiliarityWith(const std::string& address) const {
     const Contact* const contact = contacts_.Find(address);
-    if (contact == nullptr)
-      return addressee_.IsCorrespondent(address) ? Acquaintance::kTrusted : Acquaintance::kStranger;
-    return contact->Is(Contact::kChosen) || contact->Is(Contact::kHeard) ? Acquaintance::kTrusted
-                                                                         : Acquaintance::kAnswered;
+    if (contact == nullptr) return addressee_.IsCorrespondent(address) ? Familiarity::kTrusted : Familiarity::kStranger;
+    return contact->Is(Contact::kChosen) || contact->Is(Contact::kHeard) ? Familiarity::kTrusted
+                                                                         : Familiarity::kAnswered;
   }
 
-  bool IsJunk(Suspicion suspicion, Acquaintance acquaintance, Names names) const {
+  bool IsJunk(Suspicion suspicion, Familiarity familiarity, Names names) const {
     if (suspicion != Suspicion::kLikely) return suspicion == Suspicion::kCertain;
-    return acquaintance == Acquaintance::kStranger && !RepliesGoToOriginal(names);
+    return familiarity == Familiarity::kStranger && !RepliesGoToOriginal(names);
   }
 
   // As in mail that a list or a mailing service sends for somebody. Whoever forges it gets no answer.
@@ -268,7 +267,7 @@ class ImpersonationCheck {
     names.insert(names.end(), author.names.begin(), author.names.end());
     Resemblance found = Resemble(reply_to, names);
     const bool is_author_known =
-        IsOwn(author.party.domain.domain) || AcquaintanceWith(author.party.address) != Acquaintance::kStranger;
+        IsOwn(author.party.domain.domain) || FamiliarityWith(author.party.address) != Familiarity::kStranger;
     if (is_author_known && !reply_to.is_freemail) {
       DomainProbe probe(&reply_to.party.domain, kKeyOfOwnDomains);
       Original original = Compare(&probe, author.party.domain.Print(kKeyOfOwnDomains));

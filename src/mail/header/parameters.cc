@@ -14,12 +14,12 @@ namespace mail {
 namespace {
 
 // How a parameter was written; of several forms of one name the lowest is taken.
-enum class Form { kExtended, kContinued, kPlain };
+enum class ParameterForm { kExtended, kContinued, kPlain };
 
 // One parameter as it stands in the header.
 struct Piece {
   std::string name;  // Without RFC 2231's marks.
-  Form form = Form::kPlain;
+  ParameterForm form = ParameterForm::kPlain;
   std::uint32_t section = 0;  // Of a continued one.
   bool is_encoded = false;    // Percent-encoded.
   std::size_t order = 0;
@@ -42,8 +42,8 @@ ParameterizedValue ParseParameterized(std::string_view body, std::size_t paramet
   result.value = ReadValue(lexer);
   std::vector<Piece> pieces = ReadPieces(lexer, parameters_max);
   std::ranges::sort(pieces, {}, [](const Piece& piece) {
-    return std::tuple<std::string_view, Form, std::uint32_t, std::size_t>(piece.name, piece.form, piece.section,
-                                                                          piece.order);
+    return std::tuple<std::string_view, ParameterForm, std::uint32_t, std::size_t>(piece.name, piece.form,
+                                                                                   piece.section, piece.order);
   });
   std::vector<std::pair<std::size_t, std::size_t>> taken;  // Order in the header, index in the parameters.
   const Piece* const end = pieces.data() + pieces.size();
@@ -120,7 +120,7 @@ void ReadMarks(Piece& piece) {
   if (star == std::string::npos || star == 0) return;
   std::string_view marks = std::string_view(piece.name).substr(star + 1);
   if (marks.empty()) {
-    piece.form = Form::kExtended;
+    piece.form = ParameterForm::kExtended;
     piece.is_encoded = true;
   } else {
     piece.is_encoded = marks.ends_with('*');
@@ -129,7 +129,7 @@ void ReadMarks(Piece& piece) {
       piece.is_encoded = false;
       return;  // An odd name, kept as it is.
     }
-    piece.form = Form::kContinued;
+    piece.form = ParameterForm::kContinued;
     for (const char c : marks) piece.section = piece.section * 10 + static_cast<std::uint32_t>(c - '0');
   }
   piece.name.resize(star);
@@ -149,7 +149,7 @@ std::string Join(const Piece* first, const Piece* last) {
     }
   }
   std::string bytes = first->is_encoded ? base::UnescapeHex(head, '%') : std::string(head);
-  if (first->form == Form::kContinued) {
+  if (first->form == ParameterForm::kContinued) {
     std::uint32_t section = 0;
     for (const Piece* piece = first + 1; piece != last; ++piece) {
       if (piece->section == section) continue;  // The same section again: the first counts.
