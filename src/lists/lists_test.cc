@@ -249,7 +249,7 @@ TEST_F(ListsTest, APostWaitsForItsReason) {
       {.expected = "automatic", .sender = ""},
       {.expected = "", .moderation = Moderation::kNobody, .results = "dmarc=fail header.from=far.test"},
       {.expected = "", .moderation = Moderation::kNobody, .cls = mail::Class::kSuspect},
-      {.expected = "", .moderation = Moderation::kNobody, .sender = ""},
+      {.expected = "automatic", .moderation = Moderation::kNobody, .sender = ""},
       {.expected = "spam", .moderation = Moderation::kNobody, .cls = mail::Class::kHeld},
       {.expected = "automatic", .header = "From: pat@far.test\r\nAuto-Submitted: Auto-Replied\r\n"},
       {.expected = "loop", .header = HeaderForMembers("From: own@a.test\r\n", list_), .account = "own@a.test"},

@@ -71,6 +71,8 @@ std::optional<Cause> WhyHeld(const routing::AddressBook& book, const List& list,
                              const Post& post) {
   if (HasPassed(post.header, list)) return Cause::kListLoop;
   if (list.row.moderation != Moderation::kNobody) return WhyModerated(book, list, members, post);
+  // Outside members get copies from the list's address, so their automatic replies would go round for ever.
+  if (list.row.has_list_fields && IsAutomaticReply(post)) return Cause::kAutomaticPost;
   // PostWatch has moved it here from the quarantine of the list's address, which nobody reads.
   if (post.cls == mail::Class::kHeld) return Cause::kSpamPost;
   // The DNS did not answer when the post arrived, and it is too late to defer it.
@@ -80,7 +82,8 @@ std::optional<Cause> WhyHeld(const routing::AddressBook& book, const List& list,
 }
 
 bool IsDoubtful(const Post& post) {
-  return LooksLikeSpam(post) || (!post.is_ours && post.envelope->fields.contains("dmarc=fail"));
+  return LooksLikeSpam(post) ||
+         (post.envelope->fields.contains("dmarc=fail") && ProofOf(post) != AuthorProof::kVerified);
 }
 
 std::string VerifiedAuthorOf(const Post& post) {

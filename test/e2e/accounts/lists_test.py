@@ -85,7 +85,7 @@ class OneNodeTest(ListCase):
         self.posthorn("list", "add", TEAM, "--run-by", "none", "--moderation", "nobody", "--list-fields")
         self.assertEqual(copy_of("with fields"), (True, True, TEAM, False))
         self.assertEqual(self.deliver("", TEAM, sender="", text=FRONT + mail_text("a bounce", STRANGER, TEAM)), 250)
-        wait_until(lambda: "a bounce" in self.subjects_of(BOB), "the post that no moderation holds")
+        self.assertEqual(self.await_posts(1)["a bounce"]["reason"], "automatic")
 
     def test_a_members_only_list_goes_by_the_verified_from_field(self):
         self.start_site(NOBODY, "--members-only", has_fields=False)
