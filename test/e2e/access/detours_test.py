@@ -74,10 +74,10 @@ class DetourTest(HistoryCase):
         self.assertEqual(len(refusals), 1)
 
     def test_a_kept_owner_of_another_domain_does_not_become_the_sender_of_a_list(self):
-        self.node.call("list.add", address=BOARD, members=["pat@far.test"], owners=[ANN, OTTO])
+        self.node.call("list.add", address=BOARD, members=["pat@far.test"], owners=[ANN, OTTO], list_fields=True)
         for subject, owners, sender in (("Reordered", [OTTO, ANN], ANN), ("Alone", [OTTO], "postmaster@a.test")):
             self.deputy.call("POST", "/lists", {"address": BOARD, "owners": owners})
-            self.send(letter(subject, ANN, BOARD), login=ANN)
+            self.send(letter(subject, ART, BOARD), login=ART)
 
             def senders():
                 return [row["sender"] for row in self.node.call("trace.find", to="pat@far.test", subject=subject)["mails"]]
