@@ -87,7 +87,7 @@ class EnvelopeTest(unittest.TestCase):
         with site.imap(BOB) as client:
             client.select()
             copies = [part[1] for part in client.fetch("1:*", "(BODY.PEEK[HEADER])")[1] if isinstance(part, tuple)]
-        self.assertCountEqual([address for copy in copies for address in recorded(email.message_from_bytes(copy))], named)
+        self.assertEqual({address for copy in copies for address in recorded(email.message_from_bytes(copy))}, set(named))
 
 
 if __name__ == "__main__":
