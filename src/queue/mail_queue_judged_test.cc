@@ -87,6 +87,14 @@ TEST_F(UnjudgedMail, ThatIsPutAsideComesWhenItIsJudgedOrAfterARestart) {
   EXPECT_EQ(due, (std::set<QueueId>{first, second}));
 }
 
+TEST_F(UnjudgedMail, KeepsACopyInQuarantineWhenItIsJudgedAnewForAnother) {
+  const QueueId id = *Run(EnqueueText(&queue(), EnvelopeTo({"a@x.test", "b@x.test"}, mail::Class::kHeld), "text"));
+  ASSERT_TRUE(Run(queue().Release(id, {0}, mail::Class::kUnjudged)).has_value());
+  Judge(id, mail::Class::kKnown);
+  EXPECT_EQ(queue().Show(id)->recipients[0].state, RecipientState::kWaiting);
+  EXPECT_EQ(queue().Show(id)->recipients[1].last.hold, Hold::kFilter);
+}
+
 TEST_F(UnjudgedMail, KeepsTheClassThatAnOperatorGaveItMeanwhile) {
   const QueueId id = Add("a@x.test");
   ASSERT_TRUE(Run(queue().Reclass(id, mail::Class::kBulk)).has_value());

@@ -155,12 +155,15 @@ void QueuePartition::UpdateHold(const ControlEntry& entry, std::optional<Hold> h
   Attempt last = mails_.AttemptOf(*slot);
   const std::optional<Hold> before = last.hold;
   const bool gives_class = entry.operation == Operation::kReclass || entry.operation == Operation::kJudge;
+  // A new judgement gives the mail the best class of its copies, which says nothing of those that stay in quarantine.
+  const bool ends_quarantine =
+      entry.operation == Operation::kReclass && entry.cls != mail::Class::kUnjudged && !hold_of_class.has_value();
   if (slot->state != RecipientState::kHeld) {
     if (before.has_value() && slot->state == RecipientState::kWaiting) last.NoteRelease(*before);
     last.hold.reset();
   } else if (gives_class && (!before.has_value() || (before == Hold::kAdministrator && !slot->was_released))) {
     last.hold = hold_of_class.value_or(Hold::kAdministrator);
-  } else if (!before.has_value() || (gives_class && !hold_of_class.has_value() && IsOfFilter(*before))) {
+  } else if (!before.has_value() || (ends_quarantine && IsOfFilter(*before))) {
     // A mail that an operator has given another class is no longer in a quarantine, but stays held.
     last.hold = Hold::kAdministrator;
   }
