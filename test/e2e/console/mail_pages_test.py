@@ -51,9 +51,18 @@ class MailPagesTest(ConsoleCase):
             self.see(subject, ".mails")
 
     def see_one_name_for_the_state(self) -> None:
+        self.posthorn("queue", "hold", "--sender", BOB)
+        self.posthorn("user", "quota", ALICE, "--bytes", "1")
+        self.posthorn("domain", "set", ALICE.partition("@")[2], "--archive", ALICE)
+        self.receive("For the record", BOB)
+        wait_until(lambda: self.rows("queue", "list", "--hold", "failed_archive_copy"), "the failed copy")
         self.go("Queue")
-        self.see("Quarantined", "tr:has-text('chosen')")
+        for state, subject in (("Quarantined", "chosen"), ("On hold", "Our offer"), ("Archive copy failed", "For the record")):
+            self.see(state, f"tr:has-text('{subject}')")
+        self.assertNotIn("Remove", self.browser.text("tr:has-text('For the record')"))
         self.judge_sizes("mail-pages-queue")
+        self.enter({"State": "Quarantined"})
+        self.see_no_more("For the record")
         self.browser.do("click", selector="tr:has-text('chosen') a")
         self.see("Quarantined", ".timeline")
         self.assertNotIn("On hold", self.browser.text("main"))
