@@ -137,6 +137,8 @@ Task<Result<>> RenameGroupMember(const Site* site, const AccountChange* change) 
 // ---- Removing. Grants are remembered by the id of the other account, whose address may change hands. ----
 // Those to anyone are remembered by the account's own id.
 
+constexpr std::string_view kOwnGroupsKey = "own";
+
 store::ValueChange PutDetachedGrants(std::string_view side, store::AccountId other, const AccessList& grants) {
   return PutDetached(std::string(side) + KeyOf(other), grants);
 }
@@ -219,8 +221,11 @@ Task<Result<>> GrantAgain(const Site* site, store::Account owner, std::string us
   std::vector<store::Mailbox> checked = was_user_away ? folders : std::vector<store::Mailbox>();
   Result<> stored = co_await StoreGrantsOfUser(mail, owner.id, user, detached, std::move(checked));
   // Rights from a group or as anyone would come back without their exceptions.
-  if (!stored && stored.error().code() == base::Errc::kLimit && !FindExcludedUsers(*detached).empty())
+  if (!stored && stored.error().code() == base::Errc::kLimit && !FindExcludedUsers(*detached).empty()) {
+    std::vector<store::ValueChange> waiting_groups{{.name = DetachedNameOf<GroupRights>(kOwnGroupsKey)}};
+    CO_RETURN_IF_ERROR(co_await mail->ChangeValues(owner.id, std::move(waiting_groups)));
     stored = co_await EndSharingOfAllFolders(site, owner.id, {user});
+  }
   CO_RETURN_IF_ERROR(stored);
   co_return co_await gateway::AdjustSubscriptions(mail, std::move(owner), std::move(user), std::move(folders));
 }
@@ -324,9 +329,8 @@ Task<Result<>> ReturnRights(const Site* site, std::string_view side, AccountChan
     }
   }
   // Last, so that the exceptions are in force by then.
-  if (to_anyone != nullptr) CO_RETURN_IF_ERROR(co_await ReturnGrantsToAnyone(site, change, to_anyone));
-  // The migration at an upgrade finds no grants in an account that is removed.
-  co_return is_held || all.empty() ? Result<>() : co_await CloseOpenSubfolders(site, change->account.id);
+  if (to_anyone != nullptr) co_return co_await ReturnGrantsToAnyone(site, change, to_anyone);
+  co_return Result<>();
 }
 
 Task<Result<>> DetachGroupRights(const Site* site, AccountChange* change) {
@@ -338,7 +342,7 @@ Task<Result<>> DetachGroupRights(const Site* site, AccountChange* change) {
   if (auto row = FindRow<GroupRights>(site->mail->site_table(), KeyOf(change->account.id))) {
     row->members.clear();
     row->introduced.clear();
-    CO_RETURN_IF_ERROR(co_await KeepForUndelete(site, change, {PutDetached("own", *row)}));
+    CO_RETURN_IF_ERROR(co_await KeepForUndelete(site, change, {PutDetached(kOwnGroupsKey, *row)}));
     CO_RETURN_IF_ERROR(co_await RemoveRowOfAccount<GroupRights>(site, change));
   }
   co_return co_await ReplaceGroupMember(site, change->account.address, std::nullopt);
@@ -361,6 +365,13 @@ Task<Result<>> ReturnGroupRights(const Site* site, AccountChange* change) {
   co_return co_await Commit(site, {PutRow(key, row)});
 }
 
+// The migration at an upgrade closes no folders of a removed account. They are closed after the groups are back,
+// because a full access list ends the rights of those too.
+Task<Result<>> ReturnGroupRightsAndCloseFolders(const Site* site, AccountChange* change) {
+  CO_RETURN_IF_ERROR(co_await ReturnGroupRights(site, change));
+  co_return co_await CloseOpenSubfolders(site, change->account.id);
+}
+
 }  // namespace
 
 void AddRightsHandlers(const Site* site) {
@@ -374,7 +385,7 @@ void AddRightsHandlers(const Site* site) {
   for (const Event event : {Event::kUndelete, Event::kRestore}) {
     events->On("rights held", event, std::bind_front(ReturnRights, site, kHeldKey));
     events->On("rights given", event, std::bind_front(ReturnRights, site, kGivenKey));
-    events->On("group rights", event, std::bind_front(ReturnGroupRights, site));
+    events->On("group rights", event, std::bind_front(ReturnGroupRightsAndCloseFolders, site));
   }
 }
 

@@ -42,7 +42,7 @@ class HiddenCase(SieveCase):
 
     def rights(self, folder):
         """Returns the letters by user, without the owner and the obsolete letters."""
-        words = self.alice.do(f'GETACL "{folder}"').decode().replace('"', "").split()[3:]
+        words = self.alice.do(f'GETACL "{folder}"').decode().replace('"', "").split()[2 + len(folder.split()):]
         return {user: re.sub("[cd]", "", letters) for user, letters in zip(words[::2], words[1::2]) if user != ALICE}
 
 
