@@ -80,8 +80,12 @@ Task<void> Sweeper::Sweep(filter::RecentCopies::Number number) {
   std::vector<std::string> left;
   for (const std::string& account : copy->accounts) {
     const bool is_wanted = world_.classifier->ReportsOn(copy->sketch, world_.senders->names().Of(account)).own == false;
-    // The sender may have become trusted since the mail came.
-    if (is_wanted || world_.senders->Trusts(copy->senders, account)) continue;
+    if (is_wanted) continue;
+    // The sender has become trusted since the mail came, and may lose that trust again.
+    if (world_.senders->Trusts(copy->senders, account)) {
+      left.push_back(account);
+      continue;
+    }
     const Result<Outcome> outcome = co_await MoveIfUnread(&*copy, account);
     if (!outcome || (*outcome == Outcome::kNotFound && may_be_under_way)) left.push_back(account);
     if (!outcome || *outcome != Outcome::kMoved) continue;
