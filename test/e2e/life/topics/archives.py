@@ -27,7 +27,7 @@ def archive_across_a_kill(site: Site, domain: str, mails: list[str], victim: int
         if {row.get("subject") for row in rows} != {mails[0]}:
             raise NotYet(f"{former} has the held copies {rows}, and should have {mails[0]}")
         shown = site.command("queue.show", id=rows[0]["id"])["recipients"]
-        compare(site, f"the roles of {mails[0]}", [(mails[0], row["role"]) for row in shown if row["address"] == archive],
+        compare(site, f"the roles of {mails[0]}", [(mails[0], row["role"]) for row in shown if row["address"] == former],
                 [(mails[0], "archive")])
     clerk, former, archive = (f"{name}@{domain}" for name in ("clerk", "former", "archive"))
     site.command("domain.add", domain=domain)
