@@ -138,7 +138,7 @@ TEST_F(NodeTrace, ARemovalIsTold) {
   const auto& events = found.mails[0].events;
   ASSERT_GE(events.size(), 2u);
   EXPECT_EQ(std::get<Outcome>(events[0].what).recipients[0].state, RecipientState::kWaiting);
-  EXPECT_EQ(std::get<Outcome>(events[0].what).recipients[0].answer.substr(0, 6), "4.3.0 ");
+  EXPECT_EQ(std::get<Outcome>(events[0].what).recipients[0].attempt.status, "4.3.0");
   EXPECT_EQ(std::get<history::Control>(events.back().what).operation, queue::Operation::kRemove);
 }
 
