@@ -15,7 +15,7 @@ using ::testing::IsEmpty;
 TEST(OldAnswers, AreShownAndWrittenAsTheyWere) {
   for (const std::string_view text : {
            "",
-           "2.0.0 delivered to the mailbox for junk of b@x.test {filter: lookalike: of {a}; outside_mark: marked}",
+           "2.0.0 delivered to the mailbox for junk of b@x.test {filter: lookalike: of a.test; outside_mark: marked}",
            R"x(2.0.0 delivered {sieve: fileinto "a b" \Seen (rule "R (1)", m:3) in "c"; keep (m)} {calendar: added})x",
            R"x(2.0.0 delivered {sieve: failed: no such folder (m:1); fileinto "a; b" (m:1) kept instead})x",
            R"x(2.0.0 delivered {sieve: redirect a@b.test (rule "R", m:2) not sent: forbidden; vacation (m:3)})x",
@@ -30,6 +30,11 @@ TEST(OldAnswers, AreShownAndWrittenAsTheyWere) {
     EXPECT_EQ(WriteOldAnswer(attempt, RecipientState::kDelivered), text);
     EXPECT_FALSE(Render(attempt, Reader::kSender).contains('{')) << text;
   }
+}
+
+TEST(OldAnswers, AWarningMayContainBraces) {
+  EXPECT_THAT(ReadOldAnswer("2.0.0 delivered to the mailbox {filter: lookalike: of {a} b}", {}).actions,
+              ElementsAre(Action{.kind = ActionKind::kWarning, .target = "lookalike", .detail = "of {a} b"}));
 }
 
 TEST(OldAnswers, GiveFoldersRulesAndRefusals) {
