@@ -161,7 +161,7 @@ TEST_F(FilterTest, MailToManyIsBulkUnlessItsSenderIsKnownOrItIsSpam) {
       std::make_shared<FindingStep>(Findings{.acquaintances = {Acquaintance{.is_correspondent = true}}}));
   filter_->SetRules(rules_);
   EXPECT_EQ(Judge().verdict.cls, mail::Class::kKnown);
-  AddStep("a", 6);
+  AddStep("a", 10);
   filter_->SetRules(rules_);
   EXPECT_EQ(Judge().verdict.cls, mail::Class::kSuspect);
 }

@@ -150,7 +150,7 @@ async::Task<void> LocalCourier::Deliver(queue::Claim claim, std::vector<queue::R
 
 std::size_t LocalCourier::CountCopies(const queue::Claim& claim) const {
   const std::vector<mail::Recipient>& all = claim.envelope.recipients;
-  if (all.size() == claim.recipients.size() || !tables_) return claim.recipients.size();
+  if (all.size() == claim.recipients.size() || !tables_) return all.size();
   const std::shared_ptr<const routing::AddressBook> book = tables_();
   const auto is_local = [&book](const mail::Recipient& one) { return book->IsOwnDomain(mail::DomainOf(one.address)); };
   return std::max(claim.recipients.size(), static_cast<std::size_t>(std::ranges::count_if(all, is_local)));
