@@ -136,9 +136,11 @@ TEST_F(InheritedGrants, ARuleCreatesOpenMailboxesUntilAHiddenOneLeavesItsName) {
 }
 
 TEST_F(InheritedGrants, ARuleRecreatesADeletedMailboxHiddenAndWithItsUse) {
+  Create("Junk");
   AddGrant("cyd", "Junk", 0);
   Delete("Junk");
-  CreateByRule("Junk");
+  node_.Do(store().shared()->Change(ann_, "",
+                                    {.action = Action::kCreateRestricted, .name = "Junk", .use = SpecialUse::kJunk}));
   EXPECT_EQ(ReadersOf("Junk"), "b");
   EXPECT_EQ(Find("Junk").use, SpecialUse::kJunk);
 }
