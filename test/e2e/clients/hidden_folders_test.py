@@ -177,7 +177,6 @@ class WaysIn(HiddenCase):
         self.assertEqual((self.subjects('"Unfiled 2"'), self.rights("Unfiled 2")), (["renamed", "renamed detail"], {}))
 
     def test_a_folder_that_comes_back_is_no_more_open_than_it_was(self):
-        """Carol has rights only on single folders, so nothing remembers that she could not read Team/Secret."""
         tops = "Team/Secret", "Private/Doctor"
         for top in tops:
             self.alice.do(f"CREATE {top}/Sub")
