@@ -1,5 +1,6 @@
 """All of a node that its users and its operator see and that time does not change, by value; and which formats a volume has (test/golden/README.md)."""
 
+import base64
 import hashlib
 import imaplib
 import json
@@ -179,6 +180,8 @@ def formats_of_entry(entry):
         if version >= 2:
             cursor.text()
         yield f"envelope {cursor.u8()}"
+        if evidence := re.search(rb"X-Posthorn-Personal: evidence;\s+(\S{4})", bytes(entry.meta())):
+            yield f"evidence {base64.b64decode(evidence[1])[0]}"
 
 
 def formats_of_record(record, volume):

@@ -26,9 +26,9 @@ from fixtures.cluster_case import require_raft_engine
 from filtering.filter_learning_test import User, parcel
 from filtering.filter_test import ALICE, GOOD, mails, send
 from storage.golden_state import HALF_ERASED, REPORTS, formats_of, rows, state_of
-from storage.golden_volume import (ERASED, FORMER_ADDRESS, GOLDEN, LOCKED, MODERATED, RENAMED, dav_state_of, expected_of, golden_node,
-                                   is_backup, jmap_client, jmap_state_of, release_address, secrets_of, serve_jmap, source_of, start,
-                                   unpack)
+from storage.golden_volume import (BOSS, CLERK, DORA, ERASED, FORMER_ADDRESS, GOLDEN, KEEPER, LOCKED, MODERATED, RENAMED, TEAM, VAULT,
+                                   dav_state_of, expected_of, golden_node, is_backup, jmap_client, jmap_state_of, release_address,
+                                   secrets_of, serve_jmap, source_of, start, unpack)
 from filtering.quarantine_test import BOB, write
 from fixtures.posthorn_node import ROOT, free_port, message, wait_until
 from fixtures.run_tests import IS_LONG_RUN, run_tests
@@ -43,7 +43,8 @@ OLDER = os.environ.get("OLDER_POSTHORN")
 FIRST_MAILBOX_ENTRIES = {store.CREATE_ACCOUNT, store.SET_PASSWORD}  # Today's programs write others. Volumes in test/released have them.
 NOT_STORED = {"src/cluster/peer/hello.h", "src/cluster/map/user_map.h", "src/filter/external/milter_packet.h", "src/filter/sender/spf/spf_record.cc",
               "src/filter/learn/general_model.cc", "src/transfer/decompressor.cc", "src/mffs/check/image_geometry.cc", "src/gateway/calls.h",
-              "src/gateway/rpc.h", "src/gateway/mixed_versions/entry_versions.h", "src/app/transfer/pst_file.cc"}
+              "src/gateway/rpc.h", "src/gateway/mixed_versions/entry_versions.h", "src/gateway/mail_access.cc",
+              "src/app/transfer/pst_file.cc"}
 WITHOUT_GOLDEN = {"src/mail/envelope/spool_file.cc", "src/mffs/check/undo_file.cc", "src/search/index_file.cc",
                   "src/search/documents/document_table.cc", "src/replog/chunks/chunk_rows.h"}  # versions.md says why.
 
@@ -226,6 +227,33 @@ class GoldenLists(unittest.TestCase):
                 [post] = rows(node, "list", "posts", MODERATED)
                 node.run("list", "approve", MODERATED, post["id"])
                 wait_until(lambda node=node: mails(node, "INBOX", BOB).keys() == {"approved", "waiting"}, "the post")
+
+
+class GoldenRoles(unittest.TestCase):
+    def test_queued_mail_has_the_same_origins_and_roles_whichever_program_wrote_it(self):
+        expected = {
+            "copies@far.test": ("submission", BOB, {CLERK: "addressee", TEAM: "team_sent_copy", VAULT: "archive", KEEPER: "archive",
+                                                    BOSS: "policy_copy"}),
+            "named@far.test": ("submission", BOB, {KEEPER: "addressed_archive"}),
+            "redirect@far.test": ("smtp", DORA, {}),
+            "reply@far.test": ("rule", DORA, {}),
+            "postmaster@far.test": ("postmaster_notice", None, {})}
+        names = [name for name in VOLUMES if name.endswith(("-marks", "-roles"))]
+        self.assertGreaterEqual(len(names), 2)
+        for name in names:
+            with self.subTest(volume=name), golden_node() as node:
+                unpack(name, node)
+                code, _, errors = read(os.path.join(node.folder, "volume.mffs"))
+                self.assertEqual((code, errors), (0, ""))
+                start(node)
+                self.assertEqual({recipient: self.roles_beside(node, recipient) for recipient in expected}, expected)
+
+    def roles_beside(self, node, recipient):
+        [row] = rows(node, "queue", "list", "--recipient", recipient)
+        [mail] = rows(node, "queue", "show", row["id"])
+        roles = {one["address"]: one["role"] for one in mail["recipients"]}
+        self.assertEqual(roles.pop(recipient), "addressee")
+        return mail["origin"], mail.get("owner"), roles
 
 
 class GoldenAccounts(unittest.TestCase):

@@ -41,6 +41,7 @@ DORA = "dora.sauer@example.test"  # In partition 0, where the site's values are.
 RENAMED, FORMER_ADDRESS = "carol@managed.test", "carol.old@example.test"
 LOCKED, ERASED = "frank@managed.test", "gina@example.test"
 MODERATED = "team@example.test"
+TEAM, BOSS, VAULT, CLERK, KEEPER = "desk@example.test", "boss@example.test", "vault@example.test", "clerk@managed.test", "keeper@managed.test"
 PORT_OF_NOBODY = 9
 YEARS = 10  # For so long mail waits and its history is kept, however old the volume is.
 DATED = f"Date: Thu, 24 Dec 2026 06:00:00 +0000\r\nTo: {ALICE}\r\n"  # With these, spam scores for Junk and not for the quarantine.
@@ -67,6 +68,7 @@ tls_reports = true
 SCRIPT = """require ["fileinto", "imap4flags"];
 if header :is "subject" "scripted" { fileinto :flags "filed" "Letters"; redirect "copy@far.test"; }
 """
+ROLES_SCRIPT = 'require ["copy", "vacation"]; redirect :copy "redirect@far.test"; vacation "Away.";'
 QUEUE = f"""
 lifetime = {YEARS * 365 * 86400}
 delay_notice_after = {YEARS * 365 * 86400}
@@ -564,11 +566,89 @@ def write_grants(name):
         node.call("mailbox.rename", address=BOB, mailbox="Old", to="Private/Moved/Old")
         with JmapClient("127.0.0.1", node.ports["public-https"], BOB) as bob:
             assert bob.call("Mailbox/set", create={"new": {"name": "Doctor", "parentId": bob.mailboxes()["Private"]}})["created"]
+        node.call("mailbox.rename", address=BOB, mailbox="INBOX", to="Private/Former inbox")
         node.call("mailbox.rename", address=BOB, mailbox="Private/Doctor", to="Doctor")
         node.call("mailbox.prepare", address=BOB, mailbox="Restricted/Sub")
         node.run("acl", "revoke", BOB, ALICE, "--folder", "Trash")
         send(node, message("own"))
         wait_until(lambda: mails(node, "INBOX"), "the mail")
+        write_volume(name, node)
+
+
+def queue_each_role(node):
+    """Each mail waits for its recipient at far.test, and so keeps all its roles in the queue."""
+    def submit_as(sender, *recipients):
+        with smtplib.SMTP("127.0.0.1", node.ports["submission"]) as client:
+            client.login(BOB, "posthorn")
+            client.sendmail(sender, recipients, f"From: {sender}\r\nSubject: for {recipients[0]}\r\n\r\nA mail.\r\n")
+
+    send(node, message("own"))
+    node.run("domain", "add", "managed.test")
+    for account in (VAULT, BOSS, DORA, CLERK, KEEPER):
+        node.run("user", "add", account, "--password-stdin", stdin="posthorn\n")
+    node.run("team", "add", TEAM, BOB)
+    node.run("domain", "set", "example.test", "--archive", VAULT)
+    node.run("domain", "set", "managed.test", "--archive", KEEPER)
+    node.run("user", "spread-archive", VAULT, "--yes")
+    node.run("policy", "set", "--account", BOB, "--sent-copy", BOSS)
+    submit_as(TEAM, "copies@far.test", CLERK)
+    node.run("policy", "set", "--account", BOB, "--sent-copy", "inherit")
+    wait_until(lambda: "for copies@far.test" in mails(node, "INBOX", BOSS), "the policy's copy")
+    node.run("domain", "set", "example.test", "--archive", "none")
+    submit_as(BOB, "named@far.test", KEEPER)
+    node.run("sieve", "put", DORA, "main", "-", "--activate", stdin=ROLES_SCRIPT)
+    say(node, "reply@far.test", DORA, f"From: reply@far.test\r\nTo: {DORA}\r\nSubject: away?\r\n\r\nA mail.\r\n")
+    node.run("alias", "add", "chief@example.test", "postmaster@far.test")
+    node.change_config(f'postmaster = "{ALICE}"', 'postmaster = "chief@example.test"')
+    node.run("reload")
+    node.run("alias", "add", "gone@example.test", "no-such@remote.test")
+    say(node, "", "gone@example.test", message("bounces twice"))
+    for recipient in ("redirect@far.test", "reply@far.test", "postmaster@far.test"):
+        wait_until(lambda recipient=recipient: rows(node, "queue", "list", "--recipient", recipient), f"the mail for {recipient}")
+    node.change_config('postmaster = "chief@example.test"', f'postmaster = "{ALICE}"')
+    node.run("reload")
+
+
+def write_marks(name):
+    """For a program before cluster version 7, whose envelopes have marks in the place of roles."""
+    with golden_node() as node:
+        start(node)
+        queue_each_role(node)
+        write_volume(name, node)
+
+
+def leave_outcomes(node, name):
+    """A script files and may not redirect, another server refuses, an operator holds, and an archive is replaced."""
+    account, archive = f"{name}@managed.test", f"{name}-archive@managed.test"
+    for one in (account, archive):
+        node.run("user", "add", one, "--password-stdin", stdin="posthorn\n")
+    node.run("sieve", "put", account, "main", "-", "--activate", stdin='require "fileinto"; fileinto "Archive"; redirect "home@far.test";')
+    node.run("policy", "set", "--account", account, "--forwarding", "forbidden")
+    node.run("user", "quota", archive, "--bytes", "1")
+    node.run("domain", "set", "managed.test", "--archive", archive)
+    send(node, message(f"{name} script"), recipients=(account, "info@example.test"))
+    wait_until(lambda: rows(node, "queue", "list", "--recipient", archive, "--state", "held"), "the failed copy")
+    node.run("domain", "set", "managed.test", "--archive", KEEPER)
+    node.run("queue", "replace-archive", archive, KEEPER)
+    wait_until(lambda: f"{name} script" in mails(node, "INBOX", KEEPER) and mails(node, "Archive", account), "the copies")
+    before = rows(node, "user", "show", BOB)[0]["mails"]
+    with smtplib.SMTP("127.0.0.1", node.ports["submission"]) as client:
+        client.login(BOB, "posthorn")
+        for recipient in (f"no-{name}@remote.test", f"held-{name}@far.test"):
+            client.sendmail(BOB, [recipient], f"From: {BOB}\r\nSubject: for {recipient}\r\n\r\nA mail.\r\n")
+    node.run("queue", "hold", "--recipient", f"held-{name}@far.test")
+    wait_until(lambda: rows(node, "user", "show", BOB)[0]["mails"] > before, "the bounce")
+
+
+def write_roles(name):
+    """The erasure in the middle turns all that came before into snapshots, and the same outcomes follow in entries."""
+    with golden_node() as node:
+        start(node)
+        queue_each_role(node)
+        leave_outcomes(node, "early")
+        node.run("user", "add", ERASED, "--password-stdin", stdin="posthorn\n")
+        node.run("user", "erase", ERASED, "--yes")
+        leave_outcomes(node, "late")
         write_volume(name, node)
 
 
@@ -619,7 +699,10 @@ def main():
             write_backup(name, node)
         return
     writers = {"-accounts": write_accounts, "-dav": write_dav, "-grants": write_grants, "-jmap": write_jmap,
-               "-lists": write_lists, "-packed": write_packed}
+               "-lists": write_lists, "-packed": write_packed, "-roles": write_roles}
+    if name.endswith("-marks"):
+        write_marks(name)
+        return
     for ending, write_one in writers.items():
         if name.endswith(ending):
             write_one(name)
