@@ -99,6 +99,15 @@ export interface AppPasswords {
   app_passwords: AppPassword[];
 }
 
+export interface ArchiveReplacement {
+  examined: number;
+  changed: number;
+  left: number;
+  next?: string;
+  missing?: number;
+  warnings?: string[];
+}
+
 export interface AttachmentSearch {
   state: "current" | "reading" | "failing";
   error?: string;
@@ -127,6 +136,18 @@ export interface Attempt {
   answer?: string;
   next_attempt?: string;
   sender_told?: boolean;
+  hold?:
+    | "quarantine"
+    | "outgoing"
+    | "site_script"
+    | "administrator"
+    | "moderator"
+    | "withdrawn"
+    | "lost_ticket"
+    | "failed_archive_copy"
+    | "failed_copy"
+    | "unbounceable";
+  outcome?: Outcome;
   next_in_seconds?: number;
 }
 
@@ -782,7 +803,9 @@ export interface FoundMail {
     | "sending"
     | "sent"
     | "bounced"
-    | "withdrawn";
+    | "withdrawn"
+    | "moderated"
+    | "failed";
   time: string;
   from: string;
   subject: string;
@@ -1282,6 +1305,52 @@ export interface OpenApiDocument {
   openapi: string;
 }
 
+export interface Outcome {
+  text: string;
+  status?: string;
+  account?: string;
+  remote?: boolean;
+  cut?: boolean;
+  hold?:
+    | "quarantine"
+    | "outgoing"
+    | "site_script"
+    | "administrator"
+    | "moderator"
+    | "withdrawn"
+    | "lost_ticket"
+    | "failed_archive_copy"
+    | "failed_copy"
+    | "unbounceable";
+  filing?: "junk" | "discarded" | "inbox" | "actions";
+  cause?: "script_limit" | "forged_sender" | "loop" | "automatic" | "spam" | "unverified" | "non_member" | "moderated";
+  failed_copy?: "archive" | "sent_mail";
+  actions?: OutcomeAction[];
+  actions_left_out?: number;
+}
+
+export interface OutcomeAction {
+  kind:
+    | "keep"
+    | "fileinto"
+    | "redirect"
+    | "discard"
+    | "reject"
+    | "vacation"
+    | "notify"
+    | "failure"
+    | "text"
+    | "warning"
+    | "calendar";
+  target?: string;
+  detail?: string;
+  rule?: string;
+  place?: string;
+  result?: string;
+  refused?: boolean;
+  of_site?: boolean;
+}
+
 export interface Overview {
   address: string;
   role: "user" | "helpdesk" | "domain-admin" | "admin";
@@ -1580,6 +1649,7 @@ export interface QueueChange {
   warnings?: string[];
   waiting_posts?: number;
   quarantined?: number;
+  kept_for_archive?: number;
   next?: string;
   missing?: number;
 }
@@ -1614,7 +1684,7 @@ export interface QueueStatus {
 }
 
 export interface QueueSummary {
-  by: "destination" | "sender" | "class";
+  by: "destination" | "sender" | "class" | "hold";
   ages: string[];
   total: QueueGroup;
   groups: QueueGroup[];
@@ -1637,6 +1707,8 @@ export interface QueuedMail {
   held: number;
   delivered: number;
   bounced: number;
+  holds:
+    | ("quarantine" | "outgoing" | "site_script" | "administrator" | "moderator" | "withdrawn" | "lost_ticket" | "failed_archive_copy" | "failed_copy" | "unbounceable")[];
   subject?: string;
   next_attempt?: string;
   due_in_seconds?: number;
@@ -1659,6 +1731,8 @@ export interface QueuedMailDetails {
   held: number;
   delivered: number;
   bounced: number;
+  holds:
+    | ("quarantine" | "outgoing" | "site_script" | "administrator" | "moderator" | "withdrawn" | "lost_ticket" | "failed_archive_copy" | "failed_copy" | "unbounceable")[];
   subject?: string;
   next_attempt?: string;
   due_in_seconds?: number;
@@ -1668,6 +1742,8 @@ export interface QueuedMailDetails {
   helo: string;
   account: string;
   protocol: string;
+  origin?: string;
+  owner?: string;
   recipients: QueuedRecipient[];
 }
 
@@ -1679,6 +1755,28 @@ export interface QueuedRecipient {
   last_answer: string;
   state: "waiting" | "claimed" | "held" | "delivered" | "bounced";
   attempts: number;
+  hold?:
+    | "quarantine"
+    | "outgoing"
+    | "site_script"
+    | "administrator"
+    | "moderator"
+    | "withdrawn"
+    | "lost_ticket"
+    | "failed_archive_copy"
+    | "failed_copy"
+    | "unbounceable";
+  role?:
+    | "addressee"
+    | "list_post"
+    | "list_rest"
+    | "list_member"
+    | "archive"
+    | "addressed_archive"
+    | "policy_copy"
+    | "team_sent_copy"
+    | "forwarded"
+    | "returned";
   next_attempt?: string;
   due_in_seconds?: number;
 }
@@ -2237,7 +2335,17 @@ export interface TracedMail {
   account?: string;
   protocol?: string;
   notice_about?: string;
-  footer?: "added" | "present" | "signed" | "invitation" | "report" | "resent" | "no_text" | "too_large" | "malformed" | "restyled";
+  footer?:
+    | "added"
+    | "present"
+    | "signed"
+    | "invitation"
+    | "report"
+    | "resent"
+    | "no_text"
+    | "too_large"
+    | "malformed"
+    | "restyled";
   rule_of?: string;
   time_us?: number;
   bytes?: number;
@@ -2271,6 +2379,31 @@ export interface TracedRecipient {
   ended?: string;
   destination?: string;
   next_attempt?: string;
+  hold?:
+    | "quarantine"
+    | "outgoing"
+    | "site_script"
+    | "administrator"
+    | "moderator"
+    | "withdrawn"
+    | "lost_ticket"
+    | "failed_archive_copy"
+    | "failed_copy"
+    | "unbounceable";
+  outcome?: Outcome;
+  rejected?: boolean;
+  replaced_by?: string;
+  role?:
+    | "addressee"
+    | "list_post"
+    | "list_rest"
+    | "list_member"
+    | "archive"
+    | "addressed_archive"
+    | "policy_copy"
+    | "team_sent_copy"
+    | "forwarded"
+    | "returned";
   next_in_seconds?: number;
 }
 
@@ -2884,6 +3017,17 @@ export interface Routes {
         recipient?: string;
         destination?: string;
         state?: "waiting" | "claimed" | "held";
+        hold?:
+          | "quarantine"
+          | "outgoing"
+          | "site_script"
+          | "administrator"
+          | "moderator"
+          | "withdrawn"
+          | "lost_ticket"
+          | "failed_archive_copy"
+          | "failed_copy"
+          | "unbounceable";
         class?: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
         older_than_seconds?: number;
         newer_than_seconds?: number;
@@ -2901,10 +3045,21 @@ export interface Routes {
         recipient?: string;
         destination?: string;
         state?: "waiting" | "claimed" | "held";
+        hold?:
+          | "quarantine"
+          | "outgoing"
+          | "site_script"
+          | "administrator"
+          | "moderator"
+          | "withdrawn"
+          | "lost_ticket"
+          | "failed_archive_copy"
+          | "failed_copy"
+          | "unbounceable";
         class?: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
         older_than_seconds?: number;
         newer_than_seconds?: number;
-        by?: "destination" | "sender" | "class";
+        by?: "destination" | "sender" | "class" | "hold";
         limit?: number;
       };
       result: QueueSummary;
@@ -3018,6 +3173,7 @@ export interface Routes {
         subject?: string;
         since?: number;
         until?: number;
+        before_us?: number;
         limit?: number;
       };
       result: Trace;
@@ -3621,6 +3777,17 @@ export interface Routes {
         recipient?: string;
         destination?: string;
         state?: "waiting" | "claimed" | "held";
+        hold?:
+          | "quarantine"
+          | "outgoing"
+          | "site_script"
+          | "administrator"
+          | "moderator"
+          | "withdrawn"
+          | "lost_ticket"
+          | "failed_archive_copy"
+          | "failed_copy"
+          | "unbounceable";
         class?: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
         older_than_seconds?: number;
         newer_than_seconds?: number;
@@ -3638,6 +3805,17 @@ export interface Routes {
         recipient?: string;
         destination?: string;
         state?: "waiting" | "claimed" | "held";
+        hold?:
+          | "quarantine"
+          | "outgoing"
+          | "site_script"
+          | "administrator"
+          | "moderator"
+          | "withdrawn"
+          | "lost_ticket"
+          | "failed_archive_copy"
+          | "failed_copy"
+          | "unbounceable";
         class?: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
         older_than_seconds?: number;
         newer_than_seconds?: number;
@@ -3655,6 +3833,17 @@ export interface Routes {
         recipient?: string;
         destination?: string;
         state?: "waiting" | "claimed" | "held";
+        hold?:
+          | "quarantine"
+          | "outgoing"
+          | "site_script"
+          | "administrator"
+          | "moderator"
+          | "withdrawn"
+          | "lost_ticket"
+          | "failed_archive_copy"
+          | "failed_copy"
+          | "unbounceable";
         class?: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
         older_than_seconds?: number;
         newer_than_seconds?: number;
@@ -3663,8 +3852,18 @@ export interface Routes {
         after?: string;
         dry_run?: boolean;
         whole_mail?: boolean;
+        archive_copies?: boolean;
       };
       result: QueueChange;
+    };
+    "/queue/replace-archive": {
+      arguments: {
+        archive: string;
+        replacement: string;
+        after?: string;
+        dry_run?: boolean;
+      };
+      result: ArchiveReplacement;
     };
     "/queue/requeue": {
       arguments: {
@@ -3673,6 +3872,17 @@ export interface Routes {
         recipient?: string;
         destination?: string;
         state?: "waiting" | "claimed" | "held";
+        hold?:
+          | "quarantine"
+          | "outgoing"
+          | "site_script"
+          | "administrator"
+          | "moderator"
+          | "withdrawn"
+          | "lost_ticket"
+          | "failed_archive_copy"
+          | "failed_copy"
+          | "unbounceable";
         class?: "known" | "normal" | "unjudged" | "bulk" | "suspect" | "held";
         older_than_seconds?: number;
         newer_than_seconds?: number;
