@@ -85,7 +85,7 @@ def body_of(mail):
     if kind_of(mail) == "outlook":
         return base64.encodebytes(winmail(f"{mail}.bin", wrapped_file_of(mail))).replace(b"\n", b"\r\n")
     if kind_of(mail) == "gtube":
-        return f"{GTUBE}\r\n".encode()
+        return f"{random.Random(mail).randbytes(30).hex()}\r\n{GTUBE}\r\n".encode()
     if kind_of(mail) == "report":
         return b"".join(random.Random(f"{mail} {line}").randbytes(25).hex(" ").encode() + b"\r\n" for line in range(1200))
     size = {"photo": 150_000, "scan": 1_500_000}.get(kind_of(mail), 300)
