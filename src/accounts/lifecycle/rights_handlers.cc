@@ -20,6 +20,7 @@
 #include "accounts/rights/open_subfolders.h"
 #include "gateway/sharing.h"
 #include "mail/address/removed_address.h"
+#include "store/names.h"
 #include "store/sharing/access_list.h"
 #include "store/sharing/user_view.h"
 
@@ -138,6 +139,7 @@ Task<Result<>> RenameGroupMember(const Site* site, const AccountChange* change) 
 // Those to anyone are remembered by the account's own id.
 
 constexpr std::string_view kOwnGroupsKey = "own";
+constexpr std::string_view kNewestFolderKey = "/newest/";
 
 store::ValueChange PutDetachedGrants(std::string_view side, store::AccountId other, const AccessList& grants) {
   return PutDetached(std::string(side) + KeyOf(other), grants);
@@ -153,13 +155,44 @@ AccessList PersonalGrants(const Site* site, store::AccountId owner, AccessList l
   return list;
 }
 
+// Whether one user's grants hide a folder. Without rights on all folders, the lack of its parent's grant does so too.
+bool HidesAFolder(const AccessList& grants, const std::vector<store::Mailbox>& folders) {
+  if (!FindExcludedUsers(grants).empty()) return true;
+  const auto has_grant = [&grants](const store::Mailbox& one) { return grants.HasOwnGrants(one.uid_validity); };
+  if (grants.HasOwnGrants(store::kAllMailboxes)) return false;
+  std::set<std::string_view> granted;
+  for (const store::Mailbox& folder : folders) {
+    if (folder.exists && has_grant(folder)) granted.insert(folder.name);
+  }
+  const auto is_granted = [&granted](std::string_view name) { return granted.contains(name); };
+  return std::ranges::any_of(folders, [&](const store::Mailbox& folder) {
+    return folder.exists && !has_grant(folder) && std::ranges::any_of(store::ParentNames(folder.name), is_granted);
+  });
+}
+
+// Returns the values that a removed user keeps of the grants on the owner's folders. If those hide a folder, one value
+// has the number of the newest folder, for HideNewFolders(). An import can lower a UIDVALIDITY, but no number.
+Task<Result<std::vector<store::ValueChange>>> PlanHeldGrants(const Site* site, store::AccountId owner,
+                                                             const AccessList* grants) {
+  std::vector<store::ValueChange> values{PutDetachedGrants(kHeldKey, owner, *grants)};
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await site->mail->ListMailboxes(owner));
+  if (!HidesAFolder(*grants, folders)) co_return values;
+  store::Grant newest{.user = {}, .uid_validity = 0, .rights = 0};
+  for (const store::Mailbox& folder : folders)
+    newest.uid_validity = std::max(newest.uid_validity, store::NumberOf(folder.id));
+  values.insert(values.begin(), PutDetachedGrants(kNewestFolderKey, owner, AccessList{.grants = {newest}}));
+  co_return values;
+}
+
 Task<Result<>> DetachHeldRights(const Site* site, AccountChange* change) {
   const store::Account& user = change->account;
   ASSIGN_OR_CO_RETURN(const auto owners, co_await gateway::ListSharingAccounts(site->mail, user.id));
   for (const store::Account& owner : owners) {
     ASSIGN_OR_CO_RETURN(AccessList list, co_await gateway::ReadAccessList(site->mail, owner.id));
-    if (const AccessList held = PersonalGrants(site, owner.id, std::move(list), user.address); !held.grants.empty())
-      CO_RETURN_IF_ERROR(co_await KeepForUndelete(site, change, {PutDetachedGrants(kHeldKey, owner.id, held)}));
+    if (const AccessList held = PersonalGrants(site, owner.id, std::move(list), user.address); !held.grants.empty()) {
+      ASSIGN_OR_CO_RETURN(std::vector<store::ValueChange> values, co_await PlanHeldGrants(site, owner.id, &held));
+      CO_RETURN_IF_ERROR(co_await KeepForUndelete(site, change, std::move(values)));
+    }
     CO_RETURN_IF_ERROR(co_await gateway::RevokeRights(site->mail, owner.id, user.address));
   }
   co_return Result<>();
@@ -238,17 +271,45 @@ Task<Result<>> ReturnGrants(const Site* site, bool is_held, const AccountChange*
                                   is_held);
   }
   // The other account is removed too, so the grants wait for its undelete.
-  AccessList waiting = *grants;
-  if (is_held) {
-    // The owner may have created folders between the two removals.
-    for (store::Grant& grant : waiting.grants) grant.user = account.address;
-    ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await site->mail->ListMailboxes(other.id));
-    // What does not fit is closed by the owner's undelete.
-    if (!HideSubfolders(folders, account.address, &waiting)) waiting = *grants;
+  if (!is_held) {
+    ASSIGN_OR_CO_RETURN(std::vector<store::ValueChange> values, co_await PlanHeldGrants(site, account.id, grants));
+    CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(other.id, std::move(values)));
+    co_return Result<>();
   }
-  CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(
-      other.id, {PutDetachedGrants(is_held ? kGivenKey : kHeldKey, account.id, waiting)}));
+  // The owner may have created folders between the two removals.
+  AccessList waiting = *grants;
+  for (store::Grant& grant : waiting.grants) grant.user = account.address;
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await site->mail->ListMailboxes(other.id));
+  // What does not fit is closed by the owner's undelete.
+  if (!HideSubfolders(folders, account.address, &waiting)) waiting = *grants;
+  CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(other.id, {PutDetachedGrants(kGivenKey, account.id, waiting)}));
   co_return Result<>();
+}
+
+// While its grants were detached, the owner's access list could not note what to hide from the account. So if a folder
+// was hidden from it, any folder may have been renamed or deleted, and any new one may have that folder's mail.
+Task<Result<AccessList>> HideNewFolders(const Site* site, AccountChange* change, store::Account owner,
+                                        AccessList grants) {
+  ASSIGN_OR_CO_RETURN(const auto marks, co_await ListDetached<AccessList>(site, change, std::string(kNewestFolderKey)));
+  const auto mark = std::ranges::find(marks, KeyOf(owner.id), &std::pair<std::string, AccessList>::first);
+  // A removal by an earlier release has left no mark.
+  const bool has_mark = mark != marks.end() && !mark->second.grants.empty();
+  if (!has_mark && FindExcludedUsers(grants).empty()) co_return grants;
+  const std::uint32_t newest = has_mark ? mark->second.grants.front().uid_validity : UINT32_MAX;
+  std::erase_if(grants.grants, [](const store::Grant& one) { return one.uid_validity == store::kDeletedMailboxes; });
+  grants.grants.push_back({.user = {}, .uid_validity = store::kDeletedMailboxes, .rights = 0});
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await site->mail->ListMailboxes(owner.id));
+  const std::size_t count_before = grants.grants.size();
+  for (const store::Mailbox& folder : folders) {
+    // One grant too many is enough for GrantAgain() to end the sharing.
+    if (folder.exists && store::NumberOf(folder.id) > newest && grants.grants.size() <= AccessList::kGrantsMax)
+      grants.grants.push_back({.user = {}, .uid_validity = folder.uid_validity, .rights = 0});
+  }
+  if (grants.grants.size() > count_before) {
+    change->Warn("the folders that " + OwnAddressOf(site->mail->site_table(), owner) +
+                 " has got meanwhile are hidden from it; `posthorn acl grant` with --folder opens each");
+  }
+  co_return grants;
 }
 
 // A grant on a single folder may restrict what a group or anyone has, and those grants come back by themselves. So if
@@ -287,8 +348,11 @@ Task<Result<>> HideFoldersFromPurgedUser(const Site* site, AccountChange* change
   const store::SiteTable& table = site->mail->site_table();
   const store::AccountId id = LatestIdOf(table, purged);
   const Result<store::Account> user = co_await site->mail->FindAccount(id);
-  if (IsNotFound(user))
-    co_return co_await AddRightToTombstone(site, id, PutDetachedGrants(kHeldKey, change->account.id, hidden));
+  if (IsNotFound(user)) {
+    ASSIGN_OR_CO_RETURN(const auto values, co_await PlanHeldGrants(site, change->account.id, &hidden));
+    for (const store::ValueChange& value : values) CO_RETURN_IF_ERROR(co_await AddRightToTombstone(site, id, value));
+    co_return Result<>();
+  }
   CO_RETURN_IF_ERROR(user);
   change->Warn("the folders on which " + OwnAddressOf(table, *user) +
                " had own rights are hidden from that account, because it was restored meanwhile");
@@ -317,7 +381,10 @@ Task<Result<>> ReturnRights(const Site* site, std::string_view side, AccountChan
     const Result<store::Account> other = co_await site->mail->FindAccount(id);
     if (!IsNotFound(other)) {
       CO_RETURN_IF_ERROR(other);
-      CO_RETURN_IF_ERROR(co_await ReturnGrants(site, is_held, change, *other, &grants));
+      Result<AccessList> returned = grants;
+      if (is_held) returned = co_await HideNewFolders(site, change, *other, grants);
+      CO_RETURN_IF_ERROR(returned);
+      CO_RETURN_IF_ERROR(co_await ReturnGrants(site, is_held, change, *other, &*returned));
       continue;
     }
     const AccessList hidden = HidingSingleFolders(grants);

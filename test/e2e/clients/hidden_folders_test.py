@@ -200,6 +200,23 @@ class WaysIn(HiddenCase):
         self.assertEqual((self.rights("Private/Meanwhile"), self.rights("INBOX")), ({}, {BOB: WRITE}))
         self.assertEqual(self.subjects(), [], "a mail would tell him the name")
 
+    def test_what_left_a_hidden_folder_while_its_readers_were_away_is_hidden_when_they_are_back(self):
+        """Bob is undeleted. Carol, who only reads Team, is purged and restored."""
+        self.alice.do("CREATE Team/Secret")
+        self.node.run("acl", "revoke", ALICE, CAROL, "--folder", "Team/Secret")
+        backup = os.path.join(self.node.folder, "backup")
+        self.node.run("backup", backup)
+        self.node.run("user", "remove", "--yes", BOB)
+        self.node.run("user", "remove", "--yes", "--purge", CAROL)
+        for command in ("CREATE Private/Sub", "RENAME Private/Sub Moved", "RENAME Private People", "DELETE Team/Secret"):
+            self.alice.do(command)
+        self.by_sieve("Private")
+        self.node.run("user", "undelete", BOB)
+        self.node.run("restore", backup, "--account", CAROL)
+        self.by_sieve("Team/Secret")
+        self.assertEqual([self.rights(name) for name in ("Private", "Moved", "People", "Team/Secret")], [{}] * 4)
+        self.assertEqual((self.rights("INBOX"), self.rights("Team")), ({BOB: WRITE}, {BOB: WRITE, CAROL: "lrs"}))
+
     def test_such_a_folder_is_hidden_from_one_whose_rights_come_back_by_a_group(self):
         self.node.run("list", "add", STAFF, CAROL)
         self.node.run("acl", "grant", ALICE, STAFF, "--group", "--rights", "read")
