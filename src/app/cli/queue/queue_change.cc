@@ -59,6 +59,7 @@ Result<QueueChanged> ChangeInSteps(CommandCall* call, const QueueVerb& verb, jso
   for (;;) {
     auto step = call->Call(arguments);
     if (!step) {
+      if (changed.mails == 0) return std::move(step).error();
       return Error(step.error().code(),
                    fmt::format("{} {}, then: {}", verb.done, MailCount(changed.mails), step.error().message()));
     }
