@@ -237,11 +237,13 @@ void Whereabouts::AddOutgoing(const json::object& mail) {
   std::vector<std::string> addresses;
   for (const json::value& value : mail.at("recipients").as_array()) {
     const json::object& recipient = value.as_object();
-    addresses.push_back(ShownText(recipient, "address"));
+    const std::string address = ShownText(recipient, "address");
+    // The members of a list are shown by the list's address.
+    if (std::ranges::find(addresses, address) == addresses.end()) addresses.push_back(address);
     if (UrgencyOf(StateOfRecipient(recipient)) <= UrgencyOf(StringIn(row, "state"))) continue;
     row["state"] = StateOfRecipient(recipient);
     const std::string answer = ShownText(recipient, "answer");
-    row["detail"] = answer.empty() ? addresses.back() : fmt::format("{}: {}", addresses.back(), answer);
+    row["detail"] = answer.empty() ? address : fmt::format("{}: {}", address, answer);
     row.erase("next_attempt");
     if (recipient.contains("next_attempt")) row["next_attempt"] = recipient.at("next_attempt");
   }
