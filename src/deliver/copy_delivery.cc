@@ -56,7 +56,10 @@ class CopySorter {
     }
     if (stored_.is_for_all()) return AddShared(index);
     std::string account = AccountToJudge(*judging_, recipient);
-    if (const mail::OwnVerdict* const own = stored_.Find(account.empty() ? recipient.address : account)) {
+    const mail::OwnVerdict* own = account.empty() ? nullptr : stored_.Find(account);
+    // A renamed account's verdict is stored under its former address. A new one could send a released copy to Junk.
+    if (own == nullptr) own = stored_.Find(recipient.address);
+    if (own != nullptr) {
       AddOwn(index, *own);
     } else if (account.empty()) {
       AddCommon(index, recipient.role == mail::Role::kListPost ? ClassOfPost() : claim_.cls);

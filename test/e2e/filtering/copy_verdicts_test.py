@@ -145,6 +145,29 @@ class CopyVerdicts(unittest.TestCase):
         self.node.call("quarantine.release", id=held["id"], address=ALICE)
         wait_until(lambda: "doubtful deal" in mails(self.node, "INBOX"), "the released copy arrives")
 
+    def test_a_copy_that_is_released_after_a_rename_reaches_the_inbox(self):
+        before, after = "miller@example.test", "baker@example.test"
+        import_accounts(self.node, [before])
+        self.decide("bad", "sly@unproven.test", before)  # Without SPF, the release does not allowlist it.
+        self.send("sly@unproven.test", [before, BOB], "doubtful bargain")
+        self.assertEqual(self.place(before, "doubtful bargain"), "quarantine")
+        self.node.run("user", "rename", before, after)
+        (held,) = self.quarantined(after, "doubtful bargain")
+        self.node.call("quarantine.release", id=held["id"], address=after)
+        wait_until(lambda: self.place(after, "doubtful bargain") != "quarantine", "the copy leaves the quarantine")
+        self.assertEqual(self.place(after, "doubtful bargain"), "INBOX")
+
+    def test_the_author_of_a_post_finds_the_list_named_once(self):
+        self.node.run("list", "add", "choir@example.test", BOB, CY, "far@far.test", "--list-fields")
+        submit(self.node, ["choir@example.test"], f"From: {ALICE}\r\nSubject: rehearsal\r\n\r\nrehearsal\r\n")
+        self.assertEqual((self.place(BOB, "rehearsal"), self.place(CY, "rehearsal")), ("INBOX", "INBOX"))
+        self.assertEqual({row["to"] for row in self.node.call("mail.find", address=ALICE, text="rehearsal")["mails"]},
+                         {"choir@example.test"})
+
+    def test_a_refused_change_of_the_queue_gives_only_its_reason(self):
+        refused = self.node.run("queue", "replace-archive", "old@far.test", "new@far.test", check=False)
+        self.assertRegex(refused.stderr, "^posthorn: new@far.test is no archive")
+
     def test_a_replay_gives_each_quarantined_copy_its_new_verdict(self):
         self.decide("good", "odd@remote.test", CY)
         self.send("odd@remote.test", [ALICE, BOB, CY], "awful news")
