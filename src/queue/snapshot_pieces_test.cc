@@ -19,7 +19,7 @@ namespace {
 
 constexpr base::WallTime kNow(std::chrono::seconds(1'800'000'000));
 
-using State = std::map<replog::Index, std::string>;  // Mails as a snapshot has them.
+using State = std::map<replog::Index, std::string>;  // Each mail as a piece of its own.
 
 TEST(SnapshotPieces, KeepWhatIsLargeAndHasNotChanged) {
   constexpr std::uint32_t kLarge = SnapshotPieces::kKeptBytesMin;
@@ -174,15 +174,14 @@ class Life {
     State state;
     const MailTable& mails = partition_.mails();
     for (const MailState* mail = mails.Next(replog::Index(0)); mail != nullptr; mail = mails.Next(mail->index())) {
-      mails.Save(*mail).EncodeTo(state[mail->index()]);
+      mails.Save(*mail).EncodeTo(state[mail->index()] = BeginPiece());
     }
     return state;
   }
   // A mail that has only moved is shown at either place.
   static State WithoutPlaces(State state) {
     for (auto& [index, mail] : state) {
-      const std::string piece = BeginPiece().append(mail);
-      mail = ChangeBodies(piece, [](replog::BodyRef& body) { body.extents = {mffs::Location()}; }).value();
+      mail = ChangeBodies(mail, [](replog::BodyRef& body) { body.extents = {mffs::Location()}; }).value();
     }
     return state;
   }
@@ -191,7 +190,7 @@ class Life {
     ASSERT_TRUE(mails.has_value());
     for (const SavedMail& mail : *mails) {
       ASSERT_TRUE(state->empty() || state->rbegin()->first < mail.index) << "out of order";
-      mail.EncodeTo((*state)[mail.index]);
+      mail.EncodeTo((*state)[mail.index] = BeginPiece());
     }
   }
 
