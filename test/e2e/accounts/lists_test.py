@@ -405,7 +405,7 @@ class ClusterTest(ListCase):
 
 
 @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
-class MixedClusterTest(OrganisationCase):
+class MixedClusterTest(ListCase):
     node_count = 2
 
     def test_what_an_older_node_would_not_judge_waits_until_all_are_upgraded(self):
@@ -414,14 +414,16 @@ class MixedClusterTest(OrganisationCase):
         self.posthorn("domain", "add", "second.test")
         self.posthorn("list", "add", TEAM, BOB, "--members-only")
         self.posthorn("list", "add", "all@second.test", ALICE, TEAM)
-        self.fails("needs `--list-fields`", "list", "add", TEAM, "--moderation", "everybody")
-        self.assertEqual([self.submit("early", ALICE, "all@second.test"), self.submit("direct", BOB, TEAM)], [451, 250])
+        # An older node moderates only a list with the fields. An older coordinator adds them, and a newer one refuses.
+        self.node.run("list", "add", "news@example.test", BOB, "--moderation", "everybody", check=False)
+        self.assertEqual([row for row in self.rows("list", "list") if row["moderation"] != "nobody" and not row["list_fields"]], [])
+        self.assertEqual([self.post("early", ALICE, "all@second.test"), self.post("direct", BOB, TEAM)], [451, 250])
         older.stop()
         older.program = [POSTHORN]
         older.start()
         await_fronts(self.without(self.nodes, settle(self.nodes)))
-        wait_until(lambda: self.submit("of a stranger", ALICE, "all@second.test") == 250, "the new cluster version", 60)
-        self.assertEqual(self.submit("of a member", BOB, "all@second.test"), 250)
+        wait_until(lambda: self.post("of a stranger", ALICE, "all@second.test") == 250, "the new cluster version", 60)
+        self.assertEqual(self.post("of a member", BOB, "all@second.test"), 250)
         wait_until(lambda: queue_is_empty(self.node), "an empty queue", 60)
         self.await_subjects(BOB, "direct", "of a member")
 
