@@ -188,7 +188,9 @@ void AttachmentWalk::Enlist(const decoder::Decoders::File& file, const Origin& o
   if (decoding_.decoders == nullptr || !decoding_.settings->Decodes(file.format)) return;
   if (part != nullptr) NoteIfCut(*part, origin);
   if (part != nullptr && part->lacked_memory) return decoding_.decoders->CountSkipped(file.format);
-  if (std::ranges::count(files_, file.bytes, &decoder::Decoders::File::bytes) > 0) return;
+  // Each copy of an archive is judged, because its name can decide.
+  const bool is_archive = file.format == decoder::FileFormat::kArchive;
+  if (!is_archive && std::ranges::count(files_, file.bytes, &decoder::Decoders::File::bytes) > 0) return;
   if (files_.size() == kDecodedFilesMax) return NoteUnread(kFileBeyondLimits, origin);
   files_.push_back(file);
   file_origins_.push_back(origin);
@@ -214,10 +216,11 @@ async::Task<void> AttachmentWalk::Decode() {
 void AttachmentWalk::NoteProgram(std::string_view listing, const MailPart& part) {
   const std::string lines = mail::ToUtf8(listing, {});
   decoder::Archive archive = decoder::ParseListing(lines);
-  // A stream without a name of its own unpacks to "viewer.exe" if it is called "viewer.exe.xz".
+  // A stream unpacks to "viewer.exe" if it is called "viewer.exe.xz". gunzip ignores the name that a stream has inside.
   const std::string name = mail::DecodeFileName(part.fields);
   const std::string_view stem = std::string_view(name).substr(0, name.rfind('.'));
-  if (archive.files.empty() && KindOfFile(stem, {}).is_program) archive.files.push_back({.name = stem});
+  const bool is_named_by_stem = archive.files.empty() || mail::FileNameEnding(name) == "gz";
+  if (is_named_by_stem && KindOfFile(stem, {}).is_program) archive.files.push_back({.name = stem});
   if (std::optional<FileKind> program = FindProgramIn(archive))
     parts_->NotePackedProgram(static_cast<std::size_t>(&part - parts_->all().data()), *std::move(program));
 }

@@ -1,6 +1,8 @@
 """What is proven about a message outweighs its friendly words, on a site that changes no setting."""
 
 import base64
+import email.policy
+import gzip
 import io
 import lzma
 import os
@@ -97,6 +99,18 @@ class Floors(unittest.TestCase):
             self.assert_in_junk_because(name, "a stranger has attached the program")
         self.site.receive(with_program("Harmless", name="scans.tgz", content=tar_with("März.pdf")))
         self.assertEqual(self.site.folder_of("Harmless"), "INBOX")
+
+    def test_a_harmless_second_name_hides_no_compressed_program(self):
+        named = io.BytesIO()
+        with gzip.GzipFile("notes.txt", "wb", fileobj=named) as stream:
+            stream.write(b"MZ")
+        cases = {"Name inside": (named.getvalue(), ["viewer.exe.gz"]), "Twice": (lzma.compress(b"MZ"), ["notes.txt.xz", "viewer.exe.xz"])}
+        for subject, (content, names) in cases.items():
+            mail = email.message_from_string(message(subject, "stranger@far.test"), policy=email.policy.SMTP)
+            for name in names:
+                mail.add_attachment(content, "application", "octet-stream", filename=name)
+            self.site.receive(mail.as_string())
+            self.assert_in_junk_because(subject, "a stranger has attached the program")
 
     def test_gtube_is_spam(self):
         self.site.receive(message("Test", body=GTUBE + "\r\n"))
