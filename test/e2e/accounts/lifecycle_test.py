@@ -419,7 +419,7 @@ class RestoreTest(LifecycleCase):
         self.add("zoe@example.test")  # Its partition is empty in the backup.
         undone = self.shown("zoe@example.test")["id"]
         self.node.stop()
-        self.assertIn("repeat every later revocation", self.posthorn("restore", "--allow-newer-mail", backup))
+        self.assertRegex(self.posthorn("restore", "--allow-newer-mail", backup), "rights on folders.*repeat every later revocation")
         self.node.start()
         self.add("zoe@example.test")
         self.assertGreater(self.shown("zoe@example.test")["id"], undone)

@@ -228,15 +228,15 @@ Result<std::optional<node::CarriedState>> ReviewReplacedVolume(const Invocation&
 
 std::string DescribeRestoredAccess(const std::optional<node::CarriedState>& carried) {
   if (!carried) {
-    return "accounts, passwords, tokens, roles, locks, forwarding and legal holds are those of the backup's time; "
-           "repeat every later revocation, removal, erasure and hold, and check `posthorn token list`, `role list`, "
-           "`forwarding list` and `hold list`";
+    return "accounts, passwords, tokens, roles, rights on folders, locks, forwarding and legal holds are those of "
+           "the backup's time; repeat every later revocation, removal, erasure and hold, and check "
+           "`posthorn token list`, `role list`, `acl list`, `forwarding list` and `hold list`";
   }
   std::string text =
       "the node takes over the locks, erasures and legal holds of the replaced volume when it starts, locks the "
-      "accounts that were removed, and logs what it cannot take over; passwords, tokens, roles and forwarding are those "
-      "of the backup's time, so repeat every later revocation, and check `posthorn token list`, `role list` and "
-      "`forwarding list`";
+      "accounts that were removed, and logs what it cannot take over; passwords, tokens, roles, rights on folders and "
+      "forwarding are those of the backup's time, so repeat every later revocation, and check `posthorn token list`, "
+      "`role list`, `acl list` and `forwarding list`";
   std::set<std::string> held;
   for (const auto& [key, bytes] : carried->holds) held.insert(node::NameOfHold(key, bytes));
   if (!held.empty()) {
