@@ -1,4 +1,7 @@
-"""A folder is hidden from somebody who shares the whole mailbox. Later a client, a rule and an undelete create folders below it."""
+"""A folder is hidden from somebody who shares the whole mailbox. Later a client, a rule and an undelete create folders below it.
+
+A rule also creates it again after it was renamed.
+"""
 
 from life.clients import Imap
 from life.driver import Site
@@ -21,6 +24,22 @@ def create_below_hidden_folder(life: Life) -> None:
     owner = life.model.accounts[owner.id]  # A restore replaces the model.
     for create in (create_by_client, create_by_rule, create_by_undelete):
         create(life, owner, f"{hidden}/{life.new_name('folder')}/Sub")
+
+
+@operation()
+def recreate_hidden_folder(life: Life) -> None:
+    """All rights are revoked at the end, because the model does not know that the folders of later rules would be hidden too."""
+    ensure_health(life)
+    users = life.model.users()
+    owner, reader = life.one_of((owner, reader) for owner in users for reader in users
+                                if owner is not reader and not owner.receives_nothing and reader.id not in owner.grants)
+    hidden = hide_folder(life, owner, reader)
+    life.brief_step(Call(rename_folder, owner.address, hidden, life.new_name("private")))
+    rename_restore_or_kill(life, life.one_of([owner.id, reader.id]))
+    owner, reader = life.model.accounts[owner.id], life.model.accounts[reader.id]
+    create_by_rule(life, owner, hidden)
+    owner.revoke(reader.id)
+    life.step(Call(Site.command, "acl.revoke", address=owner.address, user=reader.address))
 
 
 def hide_folder(life: Life, owner: Account, reader: Account) -> str:
@@ -68,4 +87,11 @@ def create_folder(site: Site, address: str, folder: str) -> None:
     def work(session: Imap) -> None:
         if folder not in session.paths():
             session.do("create", f'"{folder}"')
+    site.imap(address, work)
+
+
+def rename_folder(site: Site, address: str, folder: str, new_name: str) -> None:
+    def work(session: Imap) -> None:
+        if folder in session.paths():
+            session.do("rename", f'"{folder}"', f'"{new_name}"')
     site.imap(address, work)
