@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "accounts/domain/domain_identity.h"
 #include "mail/address/removed_address.h"
 
 namespace accounts {
@@ -36,13 +37,39 @@ bool Has(const std::vector<ListedSenders::Entry>& entries, const std::string& se
   return std::ranges::find(entries, sender, &ListedSenders::Entry::sender) != entries.end();
 }
 
+std::optional<filter::known::Opinion> FindExactRow(const store::SiteTable& table, std::string_view account,
+                                                   std::string_view sender) {
+  const std::optional<ListedRow> row = FindRow<ListedRow>(table, ListedRow::KeyOf(account, sender));
+  return row && row->account_bytes == account.size() ? std::optional(row->opinion()) : std::nullopt;
+}
+
+// Rewriting all accounts' entries when a domain is renamed would take a scan for each of its accounts.
+bool IsBlockedUnderFormerDomain(const store::SiteTable& table, std::string_view account, std::string_view sender) {
+  constexpr int kRenamesFollowedMax = 8;
+  if (!table.MayHave(DomainIdentity::kName)) return false;
+  const std::size_t domain_start = sender.rfind('@') + 1;  // 0 if the entry is a domain.
+  const auto is_blocked_at = [&](const std::string& domain) {
+    return !domain.empty() && FindExactRow(table, account, std::string(sender.substr(0, domain_start)) + domain) ==
+                                  filter::known::Opinion::kBad;
+  };
+  std::string domain(sender.substr(domain_start));
+  for (int i = 0; i < kRenamesFollowedMax && !domain.empty(); ++i) {
+    const std::optional<DomainIdentity> identity = FindRow<DomainIdentity>(table, domain);
+    if (!identity) return false;
+    if (is_blocked_at(identity->other_name) || is_blocked_at(identity->former_name)) return true;
+    domain = identity->former_name;
+  }
+  return false;
+}
+
 }  // namespace
 
 std::optional<filter::known::Opinion> FindListedRow(const store::SiteTable& table, std::string_view account,
                                                     std::string_view sender) {
   if (!table.MayHave(ListedRow::kName)) return std::nullopt;
-  const std::optional<ListedRow> row = FindRow<ListedRow>(table, ListedRow::KeyOf(account, sender));
-  return row && row->account_bytes == account.size() ? std::optional(row->opinion()) : std::nullopt;
+  if (const auto opinion = FindExactRow(table, account, sender)) return opinion;
+  return IsBlockedUnderFormerDomain(table, account, sender) ? std::optional(filter::known::Opinion::kBad)
+                                                            : std::nullopt;
 }
 
 Task<Result<std::vector<ListedSenders::Entry>>> ListedSenders::ListFromRows(std::optional<std::string> user) const {
@@ -67,7 +94,7 @@ Task<Result<std::vector<ListedSenders::Entry>>> ListedSenders::List(std::optiona
   ASSIGN_OR_CO_RETURN(std::vector<Entry> entries, co_await ListFromRows(user));
   for (Entry& entry : world_.senders->lists().List(user)) {
     // A crash in Put() can leave an entry in both places. Its row counts.
-    if (!FindListedRow(world_.site->mail->site_table(), entry.user, entry.sender)) entries.push_back(std::move(entry));
+    if (!FindExactRow(world_.site->mail->site_table(), entry.user, entry.sender)) entries.push_back(std::move(entry));
   }
   if (!user) std::erase_if(entries, [](const Entry& entry) { return mail::IsRemovedAddress(entry.user); });
   std::ranges::sort(entries, {}, [](const Entry& entry) { return std::tie(entry.user, entry.sender); });

@@ -60,7 +60,7 @@ class CopySorter {
     // A renamed account's verdict is stored under its former address. A new one could send a released copy to Junk.
     if (own == nullptr) own = stored_.Find(recipient.address);
     if (own != nullptr) {
-      AddOwn(index, *own);
+      AddOwn(index, *own, own->verdict.cls);
     } else if (account.empty()) {
       AddCommon(index, recipient.role == mail::Role::kListPost ? ClassOfPost() : claim_.cls);
     } else {
@@ -76,11 +76,15 @@ class CopySorter {
     std::vector<mail::OwnVerdict> verdicts;
     for (const mail::CopyVerdicts::Group& group : copies.groups) verdicts.push_back({group.verdict, copies.spam_from});
     for (const auto& [recipient, account] : std::exchange(unjudged_, {})) {
-      if (const mail::CopyVerdicts::Group* const group = copies.Find(account)) {
-        AddOwn(recipient, verdicts[static_cast<std::size_t>(group - copies.groups.data())]);
-      } else {
+      const mail::CopyVerdicts::Group* const group = copies.Find(account);
+      if (group == nullptr) {
         AddCommon(recipient, claim_.cls);
+        continue;
       }
+      const mail::OwnVerdict& own = verdicts[static_cast<std::size_t>(group - copies.groups.data())];
+      // A released copy goes to the INBOX, although its new verdict may say Junk.
+      const bool is_released = own.verdict.cls == mail::Class::kSuspect && IsReleased(recipient);
+      AddOwn(recipient, own, is_released ? mail::Class::kHeld : own.verdict.cls);
     }
     fields_of_.clear();
     co_return base::Result<>();
@@ -120,12 +124,12 @@ class CopySorter {
     parts_[{claim_.cls, claim_.envelope.fields + (is_released ? mail::ApprovalField() : "")}].push_back(recipient);
   }
 
-  void AddOwn(std::uint32_t recipient, const mail::OwnVerdict& own) {
+  void AddOwn(std::uint32_t recipient, const mail::OwnVerdict& own, mail::Class cls) {
     const auto [known, is_new] = fields_of_.try_emplace(&own);
     if (is_new) known->second = stored_.FieldsWith(own);
     std::string fields = known->second;
     const mail::Role role = claim_.envelope.recipients[recipient].role;
-    mail::Class cls = IsLiftedByApproval(own.verdict) ? mail::Class::kNormal : own.verdict.cls;
+    if (IsLiftedByApproval(own.verdict)) cls = mail::Class::kNormal;
     // An archive is delivered if any other copy is, and a list keeps a quarantined post for its owners by itself.
     if (cls == mail::Class::kHeld && mail::IsArchive(role) && claim_.cls != cls) cls = mail::Class::kSuspect;
     if (cls == mail::Class::kHeld && mail::HasOwnVerdict(role)) {

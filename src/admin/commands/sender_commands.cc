@@ -74,6 +74,11 @@ Answer SenderCommands::Put(op::SendersPut request) {
     co_return Error(Errc::kInvalid, "\"opinion\" must be \"good\" or \"bad\"");
   }
   ASSIGN_OR_CO_RETURN(std::string user, co_await UserOf(&request));
+  if (request.opinion == "bad" && (user.ends_with("@" + sender) || user.ends_with("." + sender))) {
+    co_return Error(Errc::kInvalid, fmt::format("{} is the domain of {}, so this would block all colleagues and the "
+                                                "site's own notices; block single addresses instead",
+                                                sender, user));
+  }
   const SenderLists::Entry entry{.user = std::move(user),
                                  .sender = std::move(sender),
                                  .opinion = request.opinion == "good" ? Opinion::kGood : Opinion::kBad};

@@ -143,8 +143,10 @@ bool KnownSenders::BlocksInside(std::string_view account, const std::string& sen
   if (lists_.Find(account, sender, listed_rows_) != Opinion::kBad) return false;
   if (lists_.FindExactly(account, sender, listed_rows_) == Opinion::kBad) return true;
   const std::string own_domain(mail::DomainOf(account));
-  return OwnedDomainOf(mail::DomainOf(sender)) != OwnedDomainOf(own_domain) ||
-         lists_.Find(account, "@" + own_domain, listed_rows_) != Opinion::kBad;
+  // The own domain may have been renamed since, and its former name is still served.
+  const bool is_colleague = OwnedDomainOf(mail::DomainOf(sender)) == OwnedDomainOf(own_domain) ||
+                            (is_served_ && is_served_(mail::DomainOf(sender)));
+  return !is_colleague || lists_.Find(account, "@" + own_domain, listed_rows_) != Opinion::kBad;
 }
 
 bool KnownSenders::Allows(std::string_view account, const Identities& senders) const {

@@ -13,6 +13,8 @@
 #include <fmt/format.h>
 
 #include "accounts/archive/shards.h"
+#include "accounts/domain/domain_identity.h"
+#include "accounts/domain/rename.h"
 #include "accounts/lifecycle/audit_erasure.h"
 #include "accounts/lifecycle/filter_name.h"
 #include "accounts/lifecycle/handlers.h"
@@ -122,6 +124,35 @@ Task<void> MigrateRecords(const Node::Parts* parts, const AccountService* servic
 // A node that cannot read an account now tries again by itself.
 Task<void> RecheckSessionsOfAllNodes(admin::EveryNode* every_node) {
   co_await every_node->RunAndListFailed("node.recheck_sessions", {{"address", ""}});
+}
+
+// Whoever has blocked a colleague's former address gets a block of the new one too. The old entry stays, because that
+// address is still the colleague's alias. accounts::FindListedRow() itself follows the rename of a whole domain.
+Task<Result<>> ExtendBlocks(gateway::Client* mail, accounts::ListedSenders* lists,
+                            const accounts::AccountChange* change) {
+  using filter::known::ListedRow;
+  using filter::known::Opinion;
+  constexpr std::uint32_t kPageRows = 1000;
+  const store::SiteTable& table = mail->site_table();
+  const std::string& old = change->old_address;
+  const std::string& address = change->account.address;
+  const std::string local_part = old.substr(0, old.rfind('@') + 1);
+  const bool is_of_domain =
+      accounts::IdentityOfDomain(table, mail::DomainOf(old)).other_name == mail::DomainOf(address);
+  if ((is_of_domain && address.starts_with(local_part)) || !table.MayHave(ListedRow::kName)) co_return Result<>();
+  for (store::ValueQuery query{.limit = kPageRows};;) {
+    ASSIGN_OR_CO_RETURN(const auto rows, co_await accounts::ListRows<ListedRow>(mail, query));
+    if (rows.empty()) co_return Result<>();
+    for (const auto& [key, row] : rows) {
+      const accounts::ListedSenders::Entry entry = row.ToEntry(key);
+      if (entry.opinion != Opinion::kBad || !entry.sender.starts_with(local_part)) continue;
+      const bool is_former = entry.sender == old || accounts::AddressAfterDomainRename(table, entry.sender) == old;
+      if (!is_former || accounts::FindListedRow(table, entry.user, address)) continue;
+      const Result<> put = co_await lists->Put({.user = entry.user, .sender = address, .opinion = Opinion::kBad});
+      if (!put && put.error().code() != base::Errc::kLimit) co_return put;
+    }
+    query.after = rows.back().first;
+  }
 }
 
 }  // namespace
@@ -350,7 +381,9 @@ Task<Result<>> AccountService::MoveSenderLists(accounts::Event event, const acco
   if (event == kUndelete || event == kPurge) from = reserved;
   if (event == kRename || event == kUndelete) to = change->account.address;
   if (event == kRemoval && change->is_undoable) to = reserved;
-  co_return co_await listed_senders_->Move(std::move(from), std::move(to));
+  CO_RETURN_IF_ERROR(co_await listed_senders_->Move(std::move(from), std::move(to)));
+  if (event != kRename) co_return Result<>();
+  co_return co_await ExtendBlocks(site_.mail, &*listed_senders_, change);
 }
 
 bool AccountService::IsCoordinator() const {

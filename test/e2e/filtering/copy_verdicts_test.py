@@ -13,7 +13,7 @@ from filtering.filter_learning_test import User
 from filtering.filter_test import ALICE, mails, received_from, rows
 from filtering.known_senders_test import submit
 from fixtures.dns_server import DnsServer
-from fixtures.posthorn_node import Node, import_accounts, wait_until
+from fixtures.posthorn_node import Node, await_log, import_accounts, wait_until
 from fixtures.remote_server import RemoteServer
 
 BOB, CY, FORWARDER, ELSEWHERE = "bob@example.test", "cy@example.test", "forwarder@example.test", "dana@other.test"
@@ -107,9 +107,35 @@ class CopyVerdicts(unittest.TestCase):
         wait_until(lambda: CY not in self.opinions(ALICE), "the block ends")
         self.assertEqual(write("dinner"), ("INBOX", "INBOX"))
 
-        self.assertIn("only for mail from outside", self.decide("bad", "example.test", BOB))
-        self.assertEqual(write("supper"), ("INBOX", "INBOX"))
-        self.node.run("filter", "forget", "example.test", "--user", BOB)
+    def test_a_block_of_the_own_domain_is_refused(self):
+        done = self.node.run("filter", "bad", "example.test", "--user", BOB, check=False)
+        self.assertIn("would block all colleagues", done.stderr)
+        self.assertNotIn("example.test", self.opinions(BOB))
+
+    def test_a_block_follows_the_renames_of_a_colleague_and_of_the_domain(self):
+        def expect_junk(sender, reader):
+            submit(self.node, [reader], f"From: {sender}\r\nSubject: {sender}\r\n\r\nhello\r\n", sender=sender)
+            self.assertEqual(self.place(reader, sender), "Junk")
+        self.node.run("domain", "add", "old.test")
+        import_accounts(self.node, ["kim@old.test", "lee@old.test", "max@old.test"])
+        self.decide("bad", "lee@old.test", "kim@old.test")
+        self.decide("bad", "max@old.test", "kim@old.test")
+        self.node.call("user.rename", address="lee@old.test", to="leo@old.test")
+        expect_junk("leo@old.test", "kim@old.test")
+        self.node.run("domain", "rename", "old.test", "new.test", "--yes")
+        await_log(self.node, "domain_renamed")
+        expect_junk("leo@new.test", "kim@new.test")
+        self.node.call("user.rename", address="max@new.test", to="maxi@new.test")
+        expect_junk("maxi@new.test", "kim@new.test")
+
+    def test_a_released_copy_goes_to_the_inbox_although_it_is_judged_anew(self):
+        self.node.run("list", "add", "late@example.test", ALICE, BOB, "--list-fields")
+        self.decide("bad", "dim@remote.test", ALICE)
+        self.send("dim@remote.test", ["late@example.test"], "doubtful hint")
+        self.assertEqual(self.place(ALICE, "doubtful hint"), "quarantine")
+        self.node.run("filter", "forget", "dim@remote.test", "--user", ALICE)
+        self.node.run("queue", "release", self.quarantined(ALICE, "doubtful hint")[0]["id"])
+        wait_until(lambda: "doubtful hint" in mails(self.node, "INBOX"), "the released copy arrives")
 
     def test_a_block_of_a_lists_owner_does_not_hit_its_other_authors(self):
         self.decide("bad", FORWARDER, BOB)

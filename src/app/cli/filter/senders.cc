@@ -32,12 +32,9 @@ std::string LinesOnSenderFiles(const std::string& config_path) {
   return lines;
 }
 
-// Says why the block does not hold for all mail, if it is of the user's own address or domain.
+// Says why the block does not hold for all mail, if it is of the user's own address.
 std::string NoteOnBlock(const json::object& entry) {
-  const std::string user = TextOf(entry, "user");
-  const std::string sender = TextOf(entry, "sender");
-  if (user != sender && !user.ends_with("@" + sender) && !user.ends_with("." + sender)) return {};
-  return "this holds only for mail from outside, because it would block the user too; block colleagues by address\n";
+  return TextOf(entry, "user") == TextOf(entry, "sender") ? "this holds only for forged mail from outside\n" : "";
 }
 
 Result<> PutSender(const char* opinion, CommandCall* call) {
