@@ -197,7 +197,7 @@ cyrus-test: install-test configure-release ## compare JMAP's and DAV's answers w
 	DATA="$(DATA)" test/released/in_own_network.sh /usr/bin/python3 test/e2e/jmap/cyrus_differential_test.py
 	test/released/in_own_network.sh /usr/bin/python3 test/e2e/dav/cyrus_differential_test.py
 
-UPGRADE_TESTS = cluster cluster_queue cluster_packing cluster_zones ../clients/sharing_upgrade ../dav/upgrade ../jmap/storage ../backup/cluster_runs ../access/leavers ../outgoing/roles ../accounts/lists
+UPGRADE_TESTS = cluster cluster_queue cluster_packing cluster_zones ../clients/sharing_upgrade ../dav/upgrade ../jmap/storage ../backup/cluster_runs ../access/leavers ../operations/health ../outgoing/roles ../accounts/lists
 upgrade-test: install-test configure-release ## build the commit FROM=b5f4e977, and upgrade clusters of it node by node while clients go on
 	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine
 	@[ -n "$(OLDER_POSTHORN)" ] || scripts/build/build-older.sh $(FROM) $(JOBS)

@@ -12,14 +12,14 @@ import unittest
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from filtering.filter_test import mails, send
 from filtering.quarantine_test import WORST
-from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.cluster_case import ALICE, BOB, OLDER, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.full_volume import UNPACKED_SIZE, fill_volume, heavy_mail, log_in
 from fixtures.monitoring import complete_status, get_page, read_metric
-from fixtures.posthorn_node import FAKETIME, Node, await_log, message, pretend_long_uptime, wait_until, with_clock
+from fixtures.posthorn_node import FAKETIME, POSTHORN, Node, await_log, message, pretend_long_uptime, wait_until, with_clock
 from fixtures.remote_server import RemoteServer
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import form
+from cluster_nodes import form, settle
 
 DROPPED = "posthorn_archive_dropped_copies_total"
 FAILED_COPIES = 'posthorn_queue_held_recipients{hold="failed_archive_copy"}'
@@ -257,6 +257,32 @@ class ClusterTest(HealthCase, ClusterCase):
         self.assert_all_say(nodes, "copies for an archive are held")
         self.assertIn("of 1 mail", nodes[2].run("queue", "replace-archive", BOB, vault).stdout)
         wait_until(lambda: first.call("user.show", address=vault)["mails"] == 1, "the copy in the new archive", PATIENCE)
+
+    @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
+    def test_a_copy_that_an_older_node_has_held_goes_to_a_replacement_once_all_are_upgraded(self):
+        older, newer = nodes = [self.make_node(1, program=[OLDER]), self.make_node(2)]
+        form(nodes)
+        vault = "vault@example.test"
+        newer.call("user.add", address=vault, password="a long passphrase")
+        newer.run("user", "quota", BOB, "--bytes", "1")
+        newer.run("domain", "set", "example.test", "--archive", BOB)
+        self.send(older, ALICE, "too large")
+
+        def is_held():
+            newer.run("queue", "flush")  # The first attempt may meet a change of leader.
+            return "copies for an archive are held" in str(status(newer)["warnings"])
+        wait_until(is_held, "the warning", PATIENCE)
+        newer.run("domain", "set", "example.test", "--archive", vault)
+
+        def replace(node):
+            return node.run("queue", "replace-archive", BOB, vault, check=False)
+        self.assertRegex(replace(newer).stderr, "upgrade")
+        older.stop()
+        older.program = [POSTHORN]
+        older.start()
+        settle(nodes)
+        wait_until(lambda: replace(older).returncode == 0, "the new cluster version", PATIENCE)
+        wait_until(lambda: newer.call("user.show", address=vault)["mails"] == 1, "the copy in the new archive", PATIENCE)
 
     def test_each_node_reports_the_trouble_of_any(self):
         first, second, small = nodes = self.form_with("128MiB", "128MiB", "64MiB")
