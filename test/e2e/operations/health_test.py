@@ -260,7 +260,7 @@ class ClusterTest(HealthCase, ClusterCase):
 
     @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
     def test_a_copy_that_an_older_node_has_held_goes_to_a_replacement_once_all_are_upgraded(self):
-        older, newer = nodes = [self.make_node(1, program=[OLDER]), self.make_node(2)]
+        older, newer, _ = nodes = [self.make_node(1, program=[OLDER]), self.make_node(2), self.make_node(3)]
         form(nodes)
         vault = "vault@example.test"
         newer.call("user.add", address=vault, password="a long passphrase")
@@ -276,8 +276,9 @@ class ClusterTest(HealthCase, ClusterCase):
 
         def replace(node):
             return node.run("queue", "replace-archive", BOB, vault, check=False)
-        self.assertRegex(replace(newer).stderr, "upgrade")
+        self.assertRegex(replace(newer).stderr, "a different version|upgrade all nodes")
         older.stop()
+        wait_until(lambda: "upgrade all nodes" in replace(newer).stderr, "the refusal by a newer coordinator", PATIENCE)
         older.program = [POSTHORN]
         older.start()
         settle(nodes)
