@@ -119,7 +119,13 @@ CLI::Option* AddCommandOption(CLI::App* app, const CommandOption& option, json::
   if (option.kind == Kind::kTexts && name.starts_with('-')) added->allow_extra_args(false);
   if (option.heading != nullptr) added->group(option.heading);
   if (option.check != nullptr) added->check(option.check);
-  if (!option.choices.empty()) added->check(CLI::IsMember(option.choices));
+  if (!option.choices.empty()) {
+    // A long list of choices cannot be wrapped beside the option's name, so only its help names them.
+    constexpr std::size_t kChoicesBytesMax = 64;
+    CLI::IsMember is_choice(option.choices);
+    if (is_choice.get_description().size() > kChoicesBytesMax) is_choice.description("");
+    added->check(is_choice);
+  }
   if (option.fallback != nullptr) {
     added->default_str(option.fallback);
     (*arguments)[option.argument] =
