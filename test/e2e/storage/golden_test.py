@@ -5,6 +5,7 @@ OLDER_POSTHORN=PROGRAM also shows what a program does that is older than these v
 harms nothing.
 """
 
+import base64
 import contextlib
 import email
 import gzip
@@ -25,7 +26,7 @@ from dav.dav_client import CALENDAR, DavClient, precondition
 from fixtures.cluster_case import require_raft_engine
 from filtering.filter_learning_test import User, parcel
 from filtering.filter_test import ALICE, GOOD, mails, send
-from storage.golden_state import HALF_ERASED, REPORTS, formats_of, rows, state_of
+from storage.golden_state import HALF_ERASED, REPORTS, formats_of, rows, state_of, values_of
 from storage.golden_volume import (BOSS, CLERK, DORA, ERASED, FORMER_ADDRESS, GOLDEN, KEEPER, LOCKED, MODERATED, RENAMED, TEAM, VAULT,
                                    dav_state_of, expected_of, golden_node, is_backup, jmap_client, jmap_state_of, release_address,
                                    secrets_of, serve_jmap, source_of, start, unpack)
@@ -61,6 +62,22 @@ def opened(name, without_index=False, **settings):
         yield node
 
 
+def expected_after_migrations(name, node):
+    """Waits for the migration that hides the possible former names of Bob's shared folder from Alice, by one more grant."""
+    state = expected_of(name)
+    if "-sharing" not in name:
+        return state
+
+    def access_list():
+        return values_of(node, [BOB])[BOB]["acl"]
+    before = base64.b64decode(state["values"][BOB]["acl"]["base64"])
+    no_right_on_deleted_mailboxes = bytes([len(ALICE)]) + ALICE.encode() + b"\xff\xff\xff\xff\x0f\x00"
+    after = before[:2] + bytes([before[2] + 1]) + before[3:] + no_right_on_deleted_mailboxes
+    wait_until(lambda: base64.b64decode(access_list()["base64"]) == after, "the migrated access list", seconds=60)
+    state["values"][BOB]["acl"] = access_list()
+    return state
+
+
 def without_next_ids(state):
     """After a restore they are raised."""
     boxes = {account: {name: {key: value for key, value in box.items() if key not in ("uidnext", "highestmodseq")} for name, box in found.items()}
@@ -92,7 +109,8 @@ class GoldenVolumes(unittest.TestCase):
             seen = without_next_ids if is_backup(name) else lambda state: state
             for without_index in (False,) if is_backup(name) else (False, True):
                 with self.subTest(volume=name, without_index=without_index), opened(name, without_index) as node:
-                    self.assert_same(seen(state := state_of(node)), seen(expected_of(name)))
+                    expected = expected_after_migrations(name, node)
+                    self.assert_same(seen(state := state_of(node)), seen(expected))
                     if without_index and not IS_LONG_RUN:
                         self.assert_quiet(node)
                         continue
@@ -401,7 +419,8 @@ class OlderProgram(unittest.TestCase):
                     self.assertEqual(done.returncode, 1, done.stderr)
                     self.assertRegex(done.stderr, "|".join(patterns))
                     start(node)
-                    self.assertEqual(without_next_ids(state_of(node)), without_next_ids(expected_of(name)))
+                    expected = expected_after_migrations(name, node)
+                    self.assertEqual(without_next_ids(state_of(node)), without_next_ids(expected))
 
     @staticmethod
     def run_older(node):
