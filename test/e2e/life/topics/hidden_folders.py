@@ -26,7 +26,7 @@ def create_below_hidden_folder(life: Life) -> None:
         create(life, owner, f"{hidden}/{life.new_name('folder')}/Sub")
 
 
-@operation()
+@operation(tour_nodes_max=0)  # With it, planning the tour of seed 1 runs into dead ends for minutes.
 def recreate_hidden_folder(life: Life) -> None:
     """All rights are revoked at the end, because the model does not know that the folders of later rules would be hidden too."""
     ensure_health(life)
