@@ -9,6 +9,7 @@
 #include "accounts/audit_log.h"
 #include "admin/accounts/parts.h"
 #include "admin/api/visible_audit.h"
+#include "admin/control/argument_names.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/access.h"
 #include "admin/trace/queued_traces.h"
@@ -171,6 +172,7 @@ Answer RunForViewer(const CommandTable* table, const op::Operation* operation, M
     co_return std::move(found).ToJson();
   }
   if (operation->view == op::View::kQueuedTrace) {
+    CO_RETURN_IF_ERROR(CheckArgumentNames(*operation, arguments));
     ASSIGN_OR_CO_RETURN(op::TraceQueued request, op::Parse<op::TraceQueued>(Arguments(std::move(arguments))));
     co_return co_await TraceQueuedMails(viewer->site(), table, viewer, std::move(request));
   }

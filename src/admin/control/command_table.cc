@@ -8,6 +8,7 @@
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
+#include "admin/control/argument_names.h"
 #include "admin/control/control_client.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/result_warnings.h"
@@ -47,16 +48,6 @@ Result<ControlRequest> ParseRequest(std::string_view line) {
   members->erase(name);
   request.arguments = std::move(*members);
   return request;
-}
-
-Result<> CheckNames(const op::Operation& operation, const json::object& arguments) {
-  for (const auto& member : arguments) {
-    if (operation.Find(member.key()) == nullptr) {
-      return Error(Errc::kInvalid,
-                   fmt::format("this command has no argument \"{}\"", std::string_view(JsonText(member.key()))));
-    }
-  }
-  return {};
 }
 
 void LogChange(std::string_view command, std::string_view target, const Caller& caller,
@@ -175,7 +166,7 @@ async::Task<Result<json::object>> CommandTable::Execute(std::string line, Caller
   }
   const op::Operation& operation = found->second->operation();
   const bool changes = operation.effect == op::kChanges;
-  CO_RETURN_IF_ERROR(CheckNames(operation, request.arguments));
+  CO_RETURN_IF_ERROR(CheckArgumentNames(operation, request.arguments));
   if (change_guard_ && changes) CO_RETURN_IF_ERROR(co_await change_guard_(found->first));
   if (body == nullptr && operation.Find(kBodyBytesArgument) != nullptr)
     co_return Error(Errc::kInvalid, "this command needs a body");

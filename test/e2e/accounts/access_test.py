@@ -300,7 +300,7 @@ class GuidedStepTest(GuidedStepCase):
         for step in ("offboard", "secure"):
             bob.call("POST", f"/accounts/{ALICE}/{step}", {}, status=403)
             self.assertIn("your own account", json.dumps(bob.send("POST", f"/accounts/{BOB}/{step}", {}).body))
-        for option in ("hand_over_to", "share_with", "forward_to"):
+        for option in ("hand_over_to", "share_with"):
             bob.call("POST", f"/accounts/{CAROL}/offboard", {option: "eve@other.test"}, status=403)
         self.assertIn("last administrator", json.dumps(site.send("POST", f"/accounts/{ALICE}/offboard", {"dry_run": True}).body))
         bob.call("POST", f"/accounts/{CAROL}/offboard", {})

@@ -33,7 +33,7 @@ server = "imaps://localhost:1"
 # No node is lost, no account waits, no token has the right to search, and no password for the old server is known.
 # No alias has a star.
 REFUSED = ("/cluster/force", "/same-person", "/new-person", "/compliance/search", "/compliance/export", "/migrations/{address}/run",
-           "/{name}/show", "/aliases/{address}/convert")
+           "/{name}/show", "/aliases/{address}/convert", "/queue/replace-archive")
 NAMES = {"account": "ann@a.test", "selector": "s1", "name": "phone", "id": "0000000000000001", "node": "1", "job": "0-1", "run": "run",
          "kind": "calendar"}
 ANN, ART, OTTO = "ann@a.test", "art@a.test", "otto@b.test"
