@@ -42,6 +42,32 @@ class CopySorter {
     for (const auto& [recipient, account] : std::exchange(unjudged_, {})) AddCommon(recipient, claim_.cls);
   }
 
+  // The courier gives an account one copy only within a part. So the site's copy for an account that is also addressed
+  // joins that recipient's part, unless only one of them is spam.
+  void JoinCopiesOfAddressees() {
+    const std::vector<mail::Recipient>& all = claim_.envelope.recipients;
+    const auto is_for_site = [&all](std::uint32_t index) { return mail::IsCopyForSite(all[index].role); };
+    if (parts_.size() < 2 || std::ranges::none_of(claim_.recipients, is_for_site)) return;
+    std::map<std::string, Parts::value_type*> part_of;
+    for (Parts::value_type& part : parts_) {
+      for (const std::uint32_t index : part.second) {
+        if (!is_for_site(index)) part_of.emplace(AccountToJudge(*judging_, all[index]), &part);
+      }
+    }
+    part_of.erase("");
+    for (Parts::value_type& part : parts_) {
+      std::erase_if(part.second, [&](std::uint32_t index) {
+        if (!is_for_site(index)) return false;
+        const auto own = part_of.find(AccountToJudge(*judging_, {.address = all[index].address}));
+        const bool joins = own != part_of.end() && own->second != &part &&
+                           mail::IsSpamClass(own->second->first.first) == mail::IsSpamClass(part.first.first);
+        if (joins) own->second->second.push_back(index);
+        return joins;
+      });
+    }
+    std::erase_if(parts_, [](const Parts::value_type& part) { return part.second.empty(); });
+  }
+
   const Parts& parts() const { return parts_; }
   const std::vector<std::uint32_t>& quarantined() const { return quarantined_; }
   const std::map<std::uint32_t, std::string>& unjudged() const { return unjudged_; }
@@ -187,6 +213,7 @@ async::Task<void> DeliverInParts(const QueuedJudging* judging, Courier* courier,
                          .status = "5.7.1",
                          .hold = queue::Hold::kFilter});
   }
+  sorter.JoinCopiesOfAddressees();
   for (const auto& [verdict, recipients] : sorter.parts()) {
     queue::Claim part = claim;
     part.cls = verdict.first;
