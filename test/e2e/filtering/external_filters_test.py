@@ -187,8 +187,12 @@ class FiltersThatFail(unittest.TestCase):
         with BadFilter("hangs", 0) as bad, Node(top=f'{self.config(bad, bad, wait=240)}\nfilter.clamd = "{bad.address}"') as node:
             sent = self.enterContext(ThreadPoolExecutor()).submit(send, node, GOOD)
             wait_until(lambda: len(bad.clients) == 3, "that all are asked before any has timed out", 50)
-            for client in bad.clients:
-                client.close()
+
+            def hang_up():  # Rspamd is asked again, to see whether it is down.
+                for client in list(bad.clients):
+                    client.close()
+                return sent.done()
+            wait_until(hang_up, "the answer", 50)
             with self.assertRaises(smtplib.SMTPDataError) as deferred:
                 sent.result()
             self.assertEqual(deferred.exception.smtp_code, 451)
