@@ -177,7 +177,7 @@ class NodeCopyVerdict : public testing::Test {
     return fates;
   }
 
-  void PlayRound() {
+  void CheckRound() {
     const std::string name = fmt::format("P{} H{}", Word(), Word());
     const std::string sender = fmt::format("{}@{}", Word(), kSendersDomain);
     const std::string text = DrawMessage(name, sender);
@@ -215,7 +215,7 @@ class NodeCopyVerdict : public testing::Test {
 
 TEST_F(NodeCopyVerdict, IsTheSameAloneWithOthersByAnAliasByAListAndByARedirect) {
   reputation_ = rig_->parts().known_senders->Write(filter::KnownSenders::Part::kReputation);
-  for (int round = 0; round < kVerdictRounds && !HasFailure(); ++round) PlayRound();
+  for (int round = 0; round < kVerdictRounds && !HasFailure(); ++round) CheckRound();
 }
 
 }  // namespace
