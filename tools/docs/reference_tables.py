@@ -137,7 +137,10 @@ def typescript_object(schema: Json, indent: str) -> str:
         start = f"{indent}  {name}{'' if name in schema.get('required', []) else '?'}:"
         words = typescript_of(member)
         line = f"{start} {' | '.join(words)};"
-        text += (line if len(line) <= COLUMNS else start + "".join(f"\n{indent}    | {word}" for word in words) + ";") + "\n"
+        if len(line) > COLUMNS:  # As Prettier breaks a union, and an array of one.
+            rows = "".join(f"\n{indent}    | {word}" for word in typescript_of(member.get("items", member)))
+            line = f"{start} ({rows}\n{indent}  )[];" if "items" in member else f"{start}{rows};"
+        text += line + "\n"
     return text + indent + "}"
 
 
