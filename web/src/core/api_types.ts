@@ -1707,8 +1707,18 @@ export interface QueuedMail {
   held: number;
   delivered: number;
   bounced: number;
-  holds:
-    | ("quarantine" | "outgoing" | "site_script" | "administrator" | "moderator" | "withdrawn" | "lost_ticket" | "failed_archive_copy" | "failed_copy" | "unbounceable")[];
+  holds: (
+    | "quarantine"
+    | "outgoing"
+    | "site_script"
+    | "administrator"
+    | "moderator"
+    | "withdrawn"
+    | "lost_ticket"
+    | "failed_archive_copy"
+    | "failed_copy"
+    | "unbounceable"
+  )[];
   subject?: string;
   next_attempt?: string;
   due_in_seconds?: number;
@@ -1731,8 +1741,18 @@ export interface QueuedMailDetails {
   held: number;
   delivered: number;
   bounced: number;
-  holds:
-    | ("quarantine" | "outgoing" | "site_script" | "administrator" | "moderator" | "withdrawn" | "lost_ticket" | "failed_archive_copy" | "failed_copy" | "unbounceable")[];
+  holds: (
+    | "quarantine"
+    | "outgoing"
+    | "site_script"
+    | "administrator"
+    | "moderator"
+    | "withdrawn"
+    | "lost_ticket"
+    | "failed_archive_copy"
+    | "failed_copy"
+    | "unbounceable"
+  )[];
   subject?: string;
   next_attempt?: string;
   due_in_seconds?: number;
