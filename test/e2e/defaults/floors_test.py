@@ -110,7 +110,8 @@ class Floors(unittest.TestCase):
             for name in names:
                 mail.add_attachment(content, "application", "octet-stream", filename=name)
             self.site.receive(mail.as_string())
-            self.assert_in_junk_because(subject, "a stranger has attached the program")
+            self.assertEqual(self.site.folder_of(subject), "Junk")
+            self.assertIn('has "viewer.exe" in it', self.site.run("trace", "--subject", subject).stdout)
 
     def test_gtube_is_spam(self):
         self.site.receive(message("Test", body=GTUBE + "\r\n"))
