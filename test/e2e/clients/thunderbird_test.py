@@ -74,7 +74,10 @@ class ThunderbirdTest(unittest.TestCase):
           await until(() => imapServer().rootFolder.descendants.some((each) => each.name == "Köln"), "the new folder");
           await move("INBOX", ["nr 6", "nr 7", "nr 8"], "Köln");""")
         wait_until(lambda: set(self.there("K&APY-ln")) == {"nr 6", "nr 7", "nr 8"} and len(self.there()) == MAILS - 3, "the move is on the node", seconds=60)
-        self.assertEqual(self.thunderbird.run('await open("Köln"); await until(() => mails("Köln").length == 3, "the moved mails"); return search("Köln", "kind 7.");'), ["nr 7"])
+        # One update of the folder may come before Thunderbird has finished its own part of the move.
+        self.assertEqual(self.thunderbird.run("""
+          await until(async () => await open("Köln") && mails("Köln").length == 3, "the moved mails");
+          return search("Köln", "kind 7.");"""), ["nr 7"])
         self.assertEqual(self.thunderbird.run('return search("INBOX", "kind 9.");'), ["nr 9"])
 
     def send(self):
