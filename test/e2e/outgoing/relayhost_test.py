@@ -277,7 +277,7 @@ class FailoverTest(unittest.TestCase):
         routes = json.dumps([f"far.test {relay.hop}", f"* smtp:{name}:{remote.port}"])
         node = Node(**SMALL, mail='relay_domains = ["inner.test"]', queue="retry_min = 3600",
                     top=f'dns.servers = ["{dns.server}"]\ncallout = {{relay_domains = true, deadline = 10}}\n'
-                        f'filter.rspamd = "{name}:{scanner.port}"\nfilter.others_wait = 10',
+                        f'filter.rspamd = "{name}:{scanner.port}"\nfilter.others_wait = 10\nfilter.milters_defer = false',
                     deliver=f"connect_timeout = 10\nroutes = {routes}\n" + next_hop(relay.hop, {"username": SENDER, **tokens.microsoft()})
                     + next_hop(f"smtp:{name}:{remote.port}", {"tls": "opportunistic"}))
         dead_servers.give_name(node, dead_servers.DEAD, "127.0.0.1")
