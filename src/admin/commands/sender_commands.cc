@@ -74,7 +74,8 @@ Answer SenderCommands::Put(op::SendersPut request) {
     co_return Error(Errc::kInvalid, "\"opinion\" must be \"good\" or \"bad\"");
   }
   ASSIGN_OR_CO_RETURN(std::string user, co_await UserOf(&request));
-  if (request.opinion == "bad" && (user.ends_with("@" + sender) || user.ends_with("." + sender))) {
+  const bool is_own_domain = !sender.contains('@') && (user.ends_with("@" + sender) || user.ends_with("." + sender));
+  if (request.opinion == "bad" && is_own_domain) {
     co_return Error(Errc::kInvalid, fmt::format("{} is the domain of {}, so this would block all colleagues and the "
                                                 "site's own notices; block single addresses instead",
                                                 sender, user));
