@@ -173,19 +173,47 @@ class Guide(unittest.TestCase):
         page = self.HEADINGS + "[x](../reference/cluster.md) [x](../design/cluster.md#failover)\n"
         self.assertEqual(self.faults(page), ["docs/guide: give the fact instead of a link to ../design/cluster.md#failover"])
 
-    def test_one_word_too_many_is_a_fault(self):
-        full = self.HEADINGS + "word " * (check_docs.GUIDE_WORDS_MAX - len(self.HEADINGS.split()))
-        self.assertEqual(self.faults(full), [])
-        self.assertIn("move details to docs/reference", "".join(self.faults(full + "more")))
-
 
 class Length(unittest.TestCase):
-    FULL = {"README.md": "word " * (check_docs.WORDS_MAX - 1), "test/golden/README.md": "word\n", "build/notes.md": "not counted"}
+    # Each part that has a budget -> pages that share it.
+    PAGES = {"the README": ["README.md"],
+             "the architecture": ["ARCHITECTURE.md"],
+             "the guide": ["docs/guide/README.md", "docs/guide/cli.md"],
+             "the reference": ["docs/reference/README.md", "docs/reference/backup.md"],
+             "the design pages and decisions": ["docs/design/a.md", "docs/decisions/0001-a.md"],
+             "the benchmarks": ["docs/benchmarks.md"],
+             "the pages for contributors": ["CONTRIBUTING.md", "docs/testing.md", "test/golden/README.md"]}
+    BUDGETS = {part.name: part.words_max for part in check_docs.PARTS}
 
-    def test_one_word_too_many_in_any_page_is_a_fault(self):
-        self.assertEqual(faults_of(self.FULL, check_docs.check_length), [])
-        self.assertEqual(faults_of({**self.FULL, "docs/a.md": "more"}, check_docs.check_length),
-                         ["the Markdown files have 245001 words, more than 245000: cut as much as you add"])
+    def faults(self, words_of_pages):
+        pages = {page: "word " * words for page, words in words_of_pages.items()}
+        return [fault.partition(";")[0] for fault in faults_of(pages, check_docs.check_length)]
+
+    def full_manual(self):
+        words = {page: 1 for pages in self.PAGES.values() for page in pages}
+        return words | {pages[0]: self.BUDGETS[name] - len(pages) + 1 for name, pages in self.PAGES.items()}
+
+    def test_all_parts_may_be_full_at_once(self):
+        self.assertEqual(self.faults(self.full_manual()), [])
+
+    def test_one_word_too_many_in_any_page_is_a_fault_of_its_part(self):
+        full = self.full_manual()
+        for name, pages in self.PAGES.items():
+            for page in pages:
+                with self.subTest(page):
+                    self.assertEqual(self.faults(full | {page: full[page] + 1}),
+                                     [f"{name}: {self.BUDGETS[name] + 1} words, more than {self.BUDGETS[name]}"])
+
+    def test_lookup_pages_formats_and_built_files_have_no_budget(self):
+        free = dict.fromkeys(("docs/reference/cli.md", "docs/format/a.md", "build/notes.md"), 100_000)
+        self.assertEqual(self.faults(self.full_manual() | free), [])
+
+    def test_each_release_has_a_budget_of_its_own(self):
+        budget = check_docs.RELEASE_WORDS_MAX
+        full = "### Fixed\n" + "word " * (budget - 2)
+        faults = faults_of({"CHANGELOG.md": f"# Changelog\n## 3\n{full}\n## 2\n{full} more\n## 1\n{full}\n"}, check_docs.check_length)
+        self.assertEqual([fault.partition(";")[0] for fault in faults],
+                         [f"release 2 in CHANGELOG.md: {budget + 1} words, more than {budget}"])
 
 
 class Figures(unittest.TestCase):
@@ -250,7 +278,7 @@ class ThisCheckout(unittest.TestCase):
         self.assertEqual(check_docs.check_decisions(checkout), [])
         self.assertEqual(check_docs.check_guide(checkout), [])
 
-    def test_the_manual_is_within_its_budget(self):
+    def test_each_part_of_the_manual_is_within_its_budget(self):
         self.assertEqual(check_docs.check_length(check_docs.Checkout(CHECKOUT)), [])
 
     def test_the_links_of_each_release_lead_somewhere(self):

@@ -15,8 +15,8 @@ In all pages, every test case in backquotes exists, and every link to a file of 
 In CONTRIBUTING.md and docs/testing.md, every file in backquotes exists, by its whole path or the end of it.
 In the sources, the web pages and the packaged files, what is cited as docs/PAGE.md, "Heading" exists.
 Every link to a heading finds it, and every decision that is cited by its number has a row in docs/decisions/README.md.
-The guide has a heading for each term that administrators search for, stays short, and links to no design page.
-All Markdown files together stay within a budget of words.
+The guide has a heading for each term that administrators search for, and links to no design page.
+Each part of the manual, and each release in the change log, stays within its budget of words.
 Each figure of the README's "Performance" table stands in its section of docs/benchmarks.md (readme_figures.py).
 
 Usage: check_docs.py [CHECKOUT]
@@ -27,6 +27,7 @@ import fnmatch
 import pathlib
 import re
 import sys
+from typing import NamedTuple
 
 from readme_figures import anchor_of, check_figures
 
@@ -39,12 +40,36 @@ CLAIMS = "docs/testing.md"
 # These pages send their reader to files.
 PAGES_WITH_FILES = ("CONTRIBUTING.md", CLAIMS)
 DECISIONS = "docs/decisions/README.md"
-WORDS_MAX = 245_000
 GUIDE = "docs/guide"
-GUIDE_WORDS_MAX = 13_500
 GUIDE_TERMS = ("relayhost", "mynetworks", "backup MX", "catch-all", "DNSBL", "allowlist", "blocklist", "greylisting", "quarantine",
                "false positive", "rate limit", "bounce", "brute force", "migration", "Prometheus", "replication", "failover", "quorum",
                "rolling upgrade", "troubleshooting")
+CHANGE_LOG = "CHANGELOG.md"
+RELEASE_WORDS_MAX = 4_300
+
+
+class Part(NamedTuple):
+    """Pages that share a budget of words. None means that they have no budget."""
+
+    name: str
+    patterns: tuple[str, ...]
+    words_max: int | None
+
+
+# A page belongs to the first part that matches its path.
+PARTS = (
+    Part("the README", ("README.md",), 900),
+    Part("the architecture", ("ARCHITECTURE.md",), 4_000),
+    Part("the change log", (CHANGE_LOG,), None),
+    Part("the guide", (f"{GUIDE}/*",), 15_000),
+    Part("the lookup pages", tuple(f"docs/reference/{page}.md" for page in
+                                   ("configuration", "cli", "control-calls", "http-api", "metrics", "log-events")), None),
+    Part("the reference", ("docs/reference/*",), 55_700),
+    Part("the design pages and decisions", ("docs/design/*", "docs/decisions/*"), 50_700),
+    Part("the formats", ("docs/format/*",), None),
+    Part("the benchmarks", ("docs/benchmarks.md",), 9_000),
+    Part("the pages for contributors", ("*",), 10_700),
+)
 
 
 class Checkout:
@@ -228,23 +253,28 @@ def check_decisions(checkout: Checkout) -> list[str]:
 
 
 def check_guide(checkout):
-    """Terms that no heading of the guide contains, links from the guide into the design pages, and a guide that has grown too long."""
+    """Terms that no heading of the guide contains, and links from the guide into the design pages."""
     text = "\n".join(page.read_text() for page in sorted((checkout.root / GUIDE).glob("*.md")))
     prose = re.sub(r"```.*?```", "", text, flags=re.DOTALL)  # A comment in an example looks like a heading.
     headings = "\n".join(re.findall(r"^#+ (.*)$", prose, re.MULTILINE)).lower()
     faults = [f'{GUIDE}: no heading contains "{term}"' for term in GUIDE_TERMS if term.lower() not in headings]
     design_links = re.findall(r"\]\((\.\./(?:design|decisions)\b[^)]*)", text)
     faults += [f"{GUIDE}: give the fact instead of a link to {link}" for link in design_links]
-    words = len(text.split())
-    if words > GUIDE_WORDS_MAX:
-        faults.append(f"{GUIDE} has {words} words, more than {GUIDE_WORDS_MAX}: move details to docs/reference")
     return faults
 
 
 def check_length(checkout: Checkout) -> list[str]:
-    """A manual that has grown too long to be kept true."""
-    words = sum(len(page.read_text().split()) for page in checkout.files if page.suffix == ".md")
-    return [f"the Markdown files have {words} words, more than {WORDS_MAX}: cut as much as you add"] if words > WORDS_MAX else []
+    """Parts of the manual, and releases in the change log, that have more words than their budget."""
+    pages = {page.relative_to(checkout.root).as_posix(): page.read_text() for page in checkout.files if page.suffix == ".md"}
+    words = dict.fromkeys(PARTS, 0)
+    for path, text in pages.items():
+        words[next(part for part in PARTS if any(fnmatch.fnmatch(path, pattern) for pattern in part.patterns))] += len(text.split())
+    sizes = [(part.name, count, part.words_max) for part, count in words.items()]
+    for release in re.split(r"^## ", pages.get(CHANGE_LOG, ""), flags=re.MULTILINE)[1:]:
+        name, _, text = release.partition("\n")
+        sizes.append((f"release {name} in {CHANGE_LOG}", len(text.split()), RELEASE_WORDS_MAX))
+    return [f"{name}: {count} words, more than {words_max}; drop repetition and history, never a subject or a verb"
+            for name, count, words_max in sizes if words_max is not None and count > words_max]
 
 
 def main():
