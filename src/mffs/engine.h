@@ -87,7 +87,7 @@ class Volume::Engine {
 
   // ---- engine_space.cc: what may be taken ----
   bool KeepsShare(Stream stream, std::uint64_t bytes, Need need) const;
-  static std::int64_t SegmentsLeftAlone(Stream stream, Need need);
+  std::int64_t SegmentsLeftAlone(Stream stream, Need need) const;
   bool LeavesRoomForStart(Stream stream, std::uint64_t bytes) const;
   void SealMetaIfMostlyDead();
   void SealAfterRewrite();

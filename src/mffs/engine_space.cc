@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "base/log.h"
+#include "mffs/accepted_reserve.h"
 #include "mffs/engine.h"
 
 namespace mffs {
@@ -63,9 +64,11 @@ bool Volume::Engine::KeepsShare(Stream stream, std::uint64_t bytes, Need need) c
   return used <= capacity && (capacity - used) * 100 >= capacity * FreePercentMin(stream, need);
 }
 
-std::int64_t Volume::Engine::SegmentsLeftAlone(Stream stream, Need need) {
+std::int64_t Volume::Engine::SegmentsLeftAlone(Stream stream, Need need) const {
   if (!IsForOwnRecords(stream)) {
-    return stream == Stream::kParked && need == Need::kNew ? kSegmentsForParked : kSegmentsForNew;
+    if (need != Need::kNew) return kSegmentsForNew;
+    const auto for_accepted = static_cast<std::int64_t>(SegmentsForAccepted(geometry_.segment_count));
+    return (stream == Stream::kParked ? kSegmentsForParked : kSegmentsForNew) + for_accepted;
   }
   switch (need) {
     case Need::kNew:

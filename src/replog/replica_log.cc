@@ -84,7 +84,7 @@ std::uint64_t ReplicaLog::MeasureRoom(mffs::Need need) {
   // An entry that a quorum cannot store blocks its partition. So the last segments are promised to nobody: snapshots,
   // cleaning and other leaders take some before the promised mail is here.
   const std::uint64_t headroom = status.space.capacity_bytes / status.space.segments;
-  const std::uint64_t spare = BytesInSpareSegments(status.space);
+  const std::uint64_t spare = BytesInSpareSegments(status.space, need);
   if (spare > headroom && admits(mffs::kBodyBytesMax)) {
     // The volume judges as of one record, which takes one segment at most. Half is left for what else is written.
     std::uint64_t bytes = (spare - headroom) / 2;

@@ -52,5 +52,26 @@ TEST(Watermarks, EachStreamIsRefusedBelowItsShareOfFreeSpace) {
   }
 }
 
+TEST(Watermarks, AcceptedMailFindsSegmentsAfterNewMailHasTakenItsLast) {
+  ModelOwner owner;
+  TestMachine machine{SimImage((128 + 2) * kMiB)};
+  ASSERT_TRUE(machine.Format());
+  ASSERT_TRUE(machine.Open());
+  machine.Start(&owner);
+  ASSERT_TRUE(machine.Checkpoint());
+  // Records of this size leave the end of each segment unused, so the segments run out before the share of bytes does.
+  const std::string body(220'000, 'm');
+  std::uint64_t index = 0;
+  while (const auto location = machine.Append(Stream::kMailbox, TestKey(++index), "", body))
+    owner.records[index] = {.head = "", .body = body, .location = *location};
+  const SpaceStatus space = machine.volume->Status().space;
+  ASSERT_GT(space.FreeBytes(), space.capacity_bytes / 10);
+  for (const Stream stream : {Stream::kTransit, Stream::kBrief}) {
+    SCOPED_TRACE(ToString(stream));
+    EXPECT_FALSE(machine.volume->Admit(stream, 1000, Need::kNew));
+    EXPECT_TRUE(machine.volume->Admit(stream, 1000, Need::kAccepted));
+  }
+}
+
 }  // namespace
 }  // namespace mffs

@@ -47,8 +47,7 @@ class VolumeTest(unittest.TestCase):
         self.assertGreater(space["limit_bytes"], space["capacity_bytes"])
 
     def test_a_full_one_defers_mail_tells_the_administrator_and_keeps_what_was_deleted(self):
-        # The limit stands for a full file system. With small segments, the reserve has several, as on a volume of the default size.
-        site = self.enterContext(DefaultSite({"volume.size_max": 0, "volume.segment_size": "1MiB"}))
+        site = self.enterContext(DefaultSite({"volume.size_max": 0}))  # The limit stands for a full file system.
         append(site, ANN, "of the removed account")
         site.run("user", "remove", ANN, "--yes")
         append(site, BOB, "deleted before", "deleted afterwards")
