@@ -5,10 +5,10 @@
 #include <cstdint>
 #include <utility>
 
-#include "filter/impersonation/parties.h"
 #include "filter/reputation/known_identity.h"
 #include "filter/steps/signals_step.h"
 #include "mail/ascii.h"
+#include "mail/envelope/personal_verdict.h"
 #include "mail/header/header.h"
 
 namespace filter {
@@ -26,13 +26,13 @@ bool IsBounce(const Mail& mail) {
   return type.contains("multipart/report") || from.contains("mailer-daemon") || from.contains("postmaster@");
 }
 
-std::vector<std::string> SignersOf(const Findings& known) {
-  std::vector<std::string> signers;
-  if (!known.signatures) return signers;
-  for (const sender::DkimResult& signature : known.signatures->dkim) {
-    if (signature.state == sender::DkimResult::State::kPass) signers.push_back(OwnedDomainOf(signature.domain));
-  }
-  return signers;
+sender::SenderChecks ChecksFoundIn(const Mail& mail) {
+  const Findings& known = mail.known;
+  sender::SenderChecks checks;
+  if (known.spf) Add(*known.spf, mail.sender, &checks);
+  if (known.signatures) Add(known.signatures->dkim, &checks);
+  if (known.dmarc) Add(*known.dmarc, &checks);
+  return checks;
 }
 
 std::string RejectingDomainOf(const Findings& known) {
@@ -67,7 +67,7 @@ Evidence TakeEvidence(Mail* mail) {
           .sender = known.senders ? *known.senders : SenderFacts{.senders = SendersOf(*mail)},
           .content = known.content,
           .floors = std::move(floors),
-          .signers = SignersOf(known),
+          .checks = ChecksFoundIn(*mail),
           .refused_by = known.refused_by,
           .rejecting_domain = RejectingDomainOf(known),
           .is_bulk = known.is_bulk,
@@ -91,6 +91,15 @@ std::optional<Evidence> DecodeEvidence(std::string_view bytes) {
   in.Get(evidence);
   if (!in.AtEnd()) return std::nullopt;
   return evidence;
+}
+
+sender::SenderChecks ChecksOf(std::string_view evidence, std::string_view fields) {
+  std::optional<Evidence> stored = DecodeEvidence(evidence);
+  return stored ? std::move(stored->checks) : sender::TranslateResults(fields);
+}
+
+sender::SenderChecks ChecksOf(const mail::Envelope& envelope) {
+  return ChecksOf(mail::StoredVerdicts(envelope.fields, envelope.id).Evidence(), envelope.fields);
 }
 
 }  // namespace filter

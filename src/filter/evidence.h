@@ -13,7 +13,9 @@
 #include "filter/floor.h"
 #include "filter/learn/classifier.h"
 #include "filter/reputation/sender_facts.h"
+#include "filter/sender/sender_checks.h"
 #include "filter/step.h"
+#include "mail/envelope/envelope.h"
 #include "mail/envelope/verdict.h"
 
 namespace filter {
@@ -25,19 +27,19 @@ struct Evidence {
   SenderFacts sender{};
   std::optional<learn::CommonPoints> content{};  // Empty: the classifier has not run.
   std::vector<Floor> floors{};
-  std::vector<std::string> signers{};  // The registrable domains of its valid signatures.
-  std::string refused_by{};            // The operator's rule that refuses the mail. Empty: none does.
-  std::string rejecting_domain{};      // The author's, if the mail fails DMARC and the policy is to reject it.
+  sender::SenderChecks checks{};
+  std::string refused_by{};        // The operator's rule that refuses the mail. Empty: none does.
+  std::string rejecting_domain{};  // The author's, if the mail fails DMARC and the policy is to reject it.
   bool is_bulk = false;
   bool has_null_sender = false;
   bool is_bounce = false;
   bool is_for_spam_trap = false;
   bool is_marked_by_operator = false;  // See Mail::IsMarkedByOperator().
   bool is_held_by_guest = false;
-  bool is_of_user = false;  // Its client has logged in.
+  bool is_of_user = false;  // The mail's client has logged in.
 
   friend auto Fields(base::Of<Evidence> auto& v) {
-    return std::tie(v.reasons, v.of_guests, v.points_of_rules, v.sender, v.content, v.floors, v.signers, v.refused_by,
+    return std::tie(v.reasons, v.of_guests, v.points_of_rules, v.sender, v.content, v.floors, v.checks, v.refused_by,
                     v.rejecting_domain, v.is_bulk, v.has_null_sender, v.is_bounce, v.is_for_spam_trap,
                     v.is_marked_by_operator, v.is_held_by_guest, v.is_of_user);
   }
@@ -50,5 +52,10 @@ Evidence TakeEvidence(Mail* mail);
 std::string EncodeEvidence(Evidence evidence);
 // Returns nothing if the bytes are damaged, or of a newer version.
 std::optional<Evidence> DecodeEvidence(std::string_view bytes);
+
+// Returns the checks in the encoded evidence. For a mail without evidence, such as one that an earlier release has
+// queued, they are translated from `fields`, which the filter has put before it.
+sender::SenderChecks ChecksOf(std::string_view evidence, std::string_view fields);
+sender::SenderChecks ChecksOf(const mail::Envelope& envelope);
 
 }  // namespace filter

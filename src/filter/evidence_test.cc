@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "filter/copy_verdict.h"
+#include "mail/envelope/personal_verdict.h"
 #include "mail/header/verdict_fields.h"
 
 namespace filter {
@@ -37,6 +38,16 @@ TEST(Evidence, IsRefusedIfItIsCutOrOfANewerVersion) {
   for (std::size_t size = 0; size < bytes.size(); ++size) EXPECT_FALSE(DecodeEvidence(bytes.substr(0, size))) << size;
   bytes[0] = 2;
   EXPECT_FALSE(DecodeEvidence(bytes));
+}
+
+TEST(Evidence, ProvesTheAuthorWhateverTheFieldsSay) {
+  const sender::SenderChecks checks{.spf = sender::Spf::State::kFail, .spf_sender = "pat@bank.test"};
+  const std::string results = "Authentication-Results: mx.test; spf=pass smtp.mailfrom=pat@bank.test\r\n";
+  const std::string queued =
+      mail::FieldsForQueue(results, "id", {.evidence = EncodeEvidence({.checks = checks})}, {}, mail::Class::kNormal);
+  EXPECT_TRUE(ChecksOf({.id = "id", .fields = queued}) == checks);
+  EXPECT_TRUE(ChecksOf({.id = "id", .fields = mail::FieldsForOthers(queued)}) == checks);
+  EXPECT_EQ(ChecksOf({.id = "id", .fields = results}).spf, sender::Spf::State::kPass) << "as the release queues it";
 }
 
 TEST(Evidence, KeepsAllPointsOfVeryManyRules) {

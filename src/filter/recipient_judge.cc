@@ -76,7 +76,7 @@ class RecipientJudge::Examination {
         mail_(mail),
         senders_(evidence.sender.senders),
         shares_(shares) {
-    claims_.signers = evidence.signers;
+    std::ranges::transform(evidence.checks.signers, std::back_inserter(claims_.signers), OwnedDomainOf);
     claims_.authors = ClaimsIn("From");
     claims_.reply_to = ClaimsIn("Reply-To");
     claims_.is_reply = IsReply(mail.header());

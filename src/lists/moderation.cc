@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "filter/sender/forged_sender.h"
+#include "filter/evidence.h"
 #include "lists/post_header.h"
 #include "mail/address/author.h"
 #include "mail/ascii.h"
@@ -29,7 +29,8 @@ bool LooksLikeSpam(const Post& post) {
 AuthorProof ProofOf(const Post& post) {
   if (post.is_ours) return AuthorProof::kVerified;
   const std::optional<mail::Author> author = mail::AuthorOf(post.header);
-  return author ? filter::sender::ProveAuthor(post.envelope->fields, author->address.domain) : AuthorProof::kUnverified;
+  return author ? filter::sender::ProveAuthor(filter::ChecksOf(*post.envelope), author->address.domain)
+                : AuthorProof::kUnverified;
 }
 
 // Members see the From field, so that decides, and not the envelope sender.

@@ -4,6 +4,7 @@
 
 #include "base/checked_clock.h"
 #include "base/log.h"
+#include "filter/evidence.h"
 #include "filter/reputation/known_identity.h"
 #include "mail/header/warnings.h"
 #include "mail/mime/calendar_part.h"
@@ -59,9 +60,10 @@ Task<Result<std::unique_ptr<ClaimedInvitation>>> ClaimedInvitation::Read(const s
   // A redirected mail keeps its envelope, but the script may have changed its From field.
   const mail::Envelope& envelope = claim->envelope;
   if (!envelope.redirectors.empty()) co_return invitation;
-  const std::string header = envelope.fields + message.substr(0, mail::HeaderSize(message));
-  invitation->provenance_ = {.account = envelope.auth_account,
-                             .is_author_proven = filter::SendersOfKept(header).front().is_proven};
+  const std::string_view header = std::string_view(message).substr(0, mail::HeaderSize(message));
+  invitation->provenance_ = {
+      .account = envelope.auth_account,
+      .is_author_proven = filter::SendersBy(filter::ChecksOf(envelope), header).front().is_proven};
   co_return invitation;
 }
 

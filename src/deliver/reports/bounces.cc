@@ -11,7 +11,7 @@
 #include "base/checked_clock.h"
 #include "base/log.h"
 #include "base/random.h"
-#include "filter/sender/forged_sender.h"
+#include "filter/evidence.h"
 #include "mail/address/address.h"
 #include "mail/address/address_domain.h"
 #include "mail/ascii.h"
@@ -184,23 +184,26 @@ async::Task<bool> Bounces::KeepsForwarded(const queue::Claim* claim, queue::Deci
 std::optional<mail::DsnAction> Bounces::Settle(const queue::Claim& claim, const queue::RecipientOutcome& outcome,
                                                queue::Decision* decision) const {
   if (IsSenderDoubtful(claim) || outcome.outcome == queue::Outcome::kQuarantined) return std::nullopt;
-  if (filter::sender::IsSenderForged(claim.envelope.fields, claim.envelope.sender)) {
-    const bool has_failed = decision->state == queue::RecipientState::kHeld;
-    if (has_failed) decision->attempt.cause = queue::Cause::kForgedSender;
+  // Asked last, because most outcomes need no notice anyway.
+  const auto is_forged = [&claim] {
+    return filter::sender::IsSenderForged(filter::ChecksOf(claim.envelope), claim.envelope.sender);
+  };
+  if (decision->state == queue::RecipientState::kHeld) {
+    if (!is_forged()) return SettleFailure(claim, decision);
+    decision->attempt.cause = queue::Cause::kForgedSender;
     return std::nullopt;
   }
-  if (decision->state == queue::RecipientState::kHeld) return SettleFailure(claim, decision);
   if (claim.envelope.sender.empty()) return std::nullopt;
   const std::uint8_t notify = NotifyOf(claim, outcome.recipient);
   if (decision->state == queue::RecipientState::kDelivered) {
-    return (notify & mail::kNotifySuccess) != 0 ? ActionOf(outcome.handover) : std::nullopt;
+    return (notify & mail::kNotifySuccess) != 0 && !is_forged() ? ActionOf(outcome.handover) : std::nullopt;
   }
   const bool is_late =
       options_.delay_notice_after.count() > 0 && base::AgeOf(*clock_, claim.queued_at) >= options_.delay_notice_after;
   // RFC 3461 §4.1 leaves it to us where nothing was asked. People who write here want to know; the world's mailing
   // programs do not.
   const bool is_wanted = (notify & mail::kNotifyDelay) != 0 || (notify == 0 && IsChoiceOfUser(claim.envelope));
-  if (!is_late || !is_wanted || decision->was_told_of_delay) return std::nullopt;
+  if (!is_late || !is_wanted || decision->was_told_of_delay || is_forged()) return std::nullopt;
   return mail::DsnAction::kDelayed;
 }
 

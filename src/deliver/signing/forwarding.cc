@@ -13,14 +13,12 @@
 #include "base/log.h"
 #include "base/random.h"
 #include "base/text.h"
-#include "filter/sender/authentication_results.h"
+#include "filter/evidence.h"
 #include "filter/sender/dns_name.h"
-#include "filter/sender/forged_sender.h"
 #include "filter/sender/srs.h"
 #include "mail/address/address_domain.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
-#include "mail/header/header.h"
 
 namespace deliver {
 
@@ -53,19 +51,6 @@ std::vector<std::string> NamesOf(const mail::Envelope& envelope, const mail::Rec
   return names;
 }
 
-// The author's domain, if our filter has found that nobody vouches for it (DMARC); else empty.
-std::string ForgedDomainOf(const mail::Envelope& envelope) {
-  using Results = filter::sender::AuthenticationResults;
-  if (!envelope.fields.contains("dmarc=fail")) return {};  // Most mail is spared the rest.
-  const auto results =
-      filter::sender::ParseResults(mail::FindHeader(envelope.fields, "Authentication-Results").value_or(""));
-  if (!results) return {};
-  const auto dmarc = std::ranges::find(results->entries, "dmarc", &Results::Entry::method);
-  if (dmarc == results->entries.end() || dmarc->result != "fail") return {};
-  const auto from = std::ranges::find(dmarc->properties, "from", &Results::Property::name);
-  return from == dmarc->properties.end() ? std::string() : from->value;
-}
-
 // False only if the tables tell that the alias leads to none of the claim's recipients, and to which others of the
 // mail.
 bool MayLeadTo(const routing::AddressBook& book, const std::string& alias, const queue::Claim& claim) {
@@ -89,10 +74,10 @@ async::Task<std::vector<Departure>> Forwarding::DeparturesOf(const queue::Claim*
   const mail::Envelope& envelope = claim->envelope;
   std::vector<Departure> departures;
   const bool may_be_rewritten = settings_.rewrites_sender && MustBeRewritten(envelope);
-  const std::string forged = settings_.rewrites_sender ? ForgedDomainOf(envelope) : "";
+  const auto checks = settings_.rewrites_sender ? filter::ChecksOf(envelope) : filter::sender::SenderChecks();
+  const std::string forged = checks.dmarc == filter::sender::Dmarc::State::kFail ? checks.dmarc_domain : "";
   // Spam does not get our name.
-  const bool needs_author = settings_.rewrites_sender && claim->cls != mail::Class::kSuspect &&
-                            filter::sender::FailsDmarcIfForwarded(envelope.fields);
+  const bool needs_author = claim->cls != mail::Class::kSuspect && filter::sender::FailsDmarcIfForwarded(checks);
   for (const std::uint32_t recipient : claim->recipients) {
     std::string sender = envelope.sender;
     const bool may_change = may_be_rewritten || !forged.empty() || needs_author;

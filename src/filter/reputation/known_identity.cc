@@ -42,19 +42,6 @@ bool IsProven(std::string_view domain, const Findings& known) {
          });
 }
 
-// One property of the results in which a method has come to this result.
-std::vector<std::string> ValuesWithResult(const sender::AuthenticationResults& results, std::string_view method,
-                                          std::string_view result, std::string_view name) {
-  std::vector<std::string> values;
-  for (const auto& entry : results.entries) {
-    if (entry.method != method || entry.result != result) continue;
-    for (const auto& property : entry.properties) {
-      if (property.name == name) values.push_back(property.value);
-    }
-  }
-  return values;
-}
-
 }  // namespace
 
 std::string CanonicalAddress(std::string_view address) {
@@ -101,24 +88,28 @@ bool IsUnchecked(std::string_view domain, const Findings& known) {
          (known.signatures && std::ranges::any_of(known.signatures->dkim, lacks_answer));
 }
 
+Identities SendersBy(const sender::SenderChecks& checks, std::string_view header) {
+  Identity envelope{.address = checks.spf == Spf::State::kPass ? CanonicalAddress(checks.spf_sender) : std::string()};
+  envelope.is_proven = !envelope.address.empty();
+  Identity author{.address = AuthorIn(header)};
+  const auto speaks_for_author = [&author](std::string_view domain) {
+    return SpeaksFor(sender::CanonicalName(domain), author.domain());
+  };
+  const bool has_passed =
+      (checks.dmarc == Dmarc::State::kPass && sender::CanonicalName(checks.dmarc_domain) == author.domain()) ||
+      (checks.spf == Spf::State::kPass && speaks_for_author(mail::DomainOf(checks.spf_sender))) ||
+      std::ranges::any_of(checks.signers, speaks_for_author);
+  author.is_proven = !author.address.empty() && has_passed && checks.dmarc != Dmarc::State::kFail;
+  return {author, envelope};
+}
+
 // Our fields may have the name of any node of a cluster, so they are known by their place: no client writes before our
 // Received.
 Identities SendersOfKept(std::string_view message) {
   const std::string_view text = ReadSavedMail(message).text;
-  const auto body = mail::FindHeader(message.substr(0, message.size() - text.size()), "Authentication-Results");
-  const auto results = sender::ParseResults(body.value_or(""));
-  if (!results) return {};
-  Identity author{.address = AuthorIn(text.substr(0, mail::HeaderSize(text)))};
-  const auto speaks_for_author = [&author](const std::string& domain) { return SpeaksFor(domain, author.domain()); };
-  const bool has_passed = std::ranges::count(PassedDomains(*results, "dmarc", "from"), author.domain()) > 0 ||
-                          std::ranges::any_of(PassedDomains(*results, "spf", "mailfrom"), speaks_for_author) ||
-                          std::ranges::any_of(PassedDomains(*results, "dkim", "d"), speaks_for_author);
-  const bool has_failed = !ValuesWithResult(*results, "dmarc", "fail", "from").empty();
-  author.is_proven = !author.address.empty() && has_passed && !has_failed;
-  const std::vector<std::string> by_spf = ValuesWithResult(*results, "spf", "pass", "mailfrom");
-  Identity envelope{.address = by_spf.empty() ? std::string() : CanonicalAddress(by_spf.front())};
-  envelope.is_proven = !envelope.address.empty();
-  return {author, envelope};
+  const std::string_view ours = message.substr(0, message.size() - text.size());
+  if (!mail::FindHeader(ours, "Authentication-Results")) return {};
+  return SendersBy(sender::TranslateResults(ours), text.substr(0, mail::HeaderSize(text)));
 }
 
 std::string ProvenDomainOfKept(std::string_view message) {
@@ -129,8 +120,13 @@ std::string ProvenDomainOfKept(std::string_view message) {
 
 std::vector<std::string> PassedDomains(const sender::AuthenticationResults& results, std::string_view method,
                                        std::string_view name) {
-  std::vector<std::string> domains = ValuesWithResult(results, method, "pass", name);
-  for (std::string& domain : domains) domain = sender::CanonicalName(mail::DomainOf(domain));
+  std::vector<std::string> domains;
+  for (const auto& entry : results.entries) {
+    if (entry.method != method || entry.result != "pass") continue;
+    for (const auto& property : entry.properties) {
+      if (property.name == name) domains.push_back(sender::CanonicalName(mail::DomainOf(property.value)));
+    }
+  }
   return domains;
 }
 

@@ -8,6 +8,7 @@
 
 #include "filter/reputation/sender_facts.h"
 #include "filter/sender/authentication_results.h"
+#include "filter/sender/sender_checks.h"
 #include "filter/step.h"
 #include "mail/address/address_domain.h"
 
@@ -28,6 +29,8 @@ inline Identities SendersOf(const Mail& mail) {
   return {AuthorOf(mail), EnvelopeSenderOf(mail)};
 }
 
+// Returns the same for a mail that was checked earlier. An envelope sender that is not proven is left empty.
+Identities SendersBy(const sender::SenderChecks& checks, std::string_view header);
 // The same of a stored mail, by the Authentication-Results that we put before it when it arrived.
 Identities SendersOfKept(std::string_view message);
 // The author's domain if that was proven, else the envelope sender's. Empty: none was.

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "deliver/quarantine/time_of_day.h"
-#include "filter/sender/forged_sender.h"
+#include "filter/evidence.h"
 #include "gateway/sharing.h"
 #include "imap/proto/mailbox_name.h"
 #include "mail/ascii.h"
@@ -165,7 +165,7 @@ std::string_view Evaluation::WhyLeftOut(const Action& action) {
   const mail::Envelope& envelope = *job_.envelope;
   if (job_.cls == mail::Class::kSuspect) return "spam";
   if (vacation == nullptr) return WhyNoNotification(message());
-  if (filter::sender::IsSenderForged(envelope.fields, envelope.sender)) return "a forged sender";
+  if (filter::sender::IsSenderForged(filter::ChecksOf(envelope), envelope.sender)) return "a forged sender";
   if (job_.cls == mail::Class::kBulk) return "list mail";
   return WhyNoVacation(message(), envelope.sender, *vacation, std::bind_front(&Evaluation::IsOwn, this));
 }

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/random.h"
-#include "filter/sender/forged_sender.h"
+#include "filter/evidence.h"
 #include "mail/delivery_status.h"
 #include "queue/own_mail.h"
 
@@ -15,7 +15,8 @@ bool MayNotifySender(const Transaction& transaction, const ClientFacts& client) 
   // The sender of spam is usually forged, so the notification would be backscatter.
   const bool is_spam = transaction.cls() == mail::Class::kSuspect || transaction.cls() == mail::Class::kHeld;
   if (is_spam && client.account.empty()) return false;
-  return !filter::sender::IsSenderForged(transaction.verdict_fields(), transaction.sender());
+  const auto checks = filter::ChecksOf(transaction.copy_verdicts().evidence, transaction.verdict_fields());
+  return !filter::sender::IsSenderForged(checks, transaction.sender());
 }
 
 }  // namespace

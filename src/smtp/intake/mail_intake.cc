@@ -12,9 +12,9 @@
 
 #include "async/turn.h"
 #include "base/log.h"
+#include "filter/evidence.h"
 #include "filter/external/spam_mark.h"
 #include "filter/reputation/known_identity.h"
-#include "filter/sender/forged_sender.h"
 #include "filter/verdict_log.h"
 #include "mail/address/author.h"
 #include "mail/ascii.h"
@@ -259,7 +259,8 @@ std::optional<Refusal> MailIntake::CheckAuthor() const {
   if (!author || !std::ranges::all_of(closed, [&address](const ClosedLists& lists) { return lists.admit(address); }))
     return Refusal{550, "5.7.2 Only members may write to this list"};
   if (std::ranges::none_of(closed, &ClosedLists::need_proof)) return std::nullopt;
-  const AuthorProof proof = filter::sender::ProveAuthor(transaction_.verdict_fields(), author->address.domain);
+  const auto checks = filter::ChecksOf(transaction_.copy_verdicts().evidence, transaction_.verdict_fields());
+  const AuthorProof proof = filter::sender::ProveAuthor(checks, author->address.domain);
   if (proof == AuthorProof::kUnknownForNow)
     return Refusal{451, "4.4.3 Only members may write to this list, and the DNS does not answer; try again later"};
   if (proof != AuthorProof::kUnverified) return std::nullopt;

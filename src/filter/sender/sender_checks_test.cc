@@ -1,10 +1,37 @@
-#include "filter/sender/forged_sender.h"
+#include "filter/sender/sender_checks.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "filter/sender/authentication_results.h"
+
 namespace filter::sender {
 namespace {
+
+TEST(SenderChecks, AreTheSameWhenTranslatedFromTheField) {
+  for (std::uint8_t number = 0; number <= static_cast<std::uint8_t>(Spf::State::kPermError); ++number) {
+    Spf spf;
+    spf.state = static_cast<Spf::State>(number);
+    spf.is_of_helo = number == 1;
+    std::vector<DkimResult> signatures(2);
+    signatures[0].state = static_cast<DkimResult::State>(number % 6);
+    signatures[0].domain = "example.org";
+    signatures[1].state = DkimResult::State::kPass;
+    signatures[1].domain = "example.net";
+    Dmarc dmarc;
+    dmarc.state = static_cast<Dmarc::State>(number % 5);
+    dmarc.policy = static_cast<Dmarc::Policy>(number % 3);
+    dmarc.domain = dmarc.policy_domain = "example.org";
+    const auto fill = [&](auto record) {
+      Add(spf, "a=b@example.org", &record);
+      Add(signatures, &record);
+      Add(dmarc, &record);
+      return record;
+    };
+    const std::string field = WriteResults(fill(AuthenticationResults{.server = "mx.test"}));
+    EXPECT_TRUE(TranslateResults(field) == fill(SenderChecks())) << field;
+  }
+}
 
 TEST(ForgedSender, IsOneThatItsDomainDisowns) {
   const struct {
@@ -26,11 +53,11 @@ TEST(ForgedSender, IsOneThatItsDomainDisowns) {
   for (const auto& row : rows) {
     const std::string fields = fmt::format(
         "Authentication-Results: mx.test; spf={} smtp.mailfrom=ann@news.example.org; {}\r\n", row.spf, row.more);
-    EXPECT_EQ(IsSenderForged(fields, "ann@news.example.org"), row.is_forged) << fields;
-    EXPECT_FALSE(IsSenderForged(fields, "owner-list@example.org")) << fields;
-    EXPECT_FALSE(IsSenderForged(fields, "")) << fields;
+    EXPECT_EQ(IsSenderForged(TranslateResults(fields), "ann@news.example.org"), row.is_forged) << fields;
+    EXPECT_FALSE(IsSenderForged(TranslateResults(fields), "owner-list@example.org")) << fields;
+    EXPECT_FALSE(IsSenderForged(TranslateResults(fields), "")) << fields;
   }
-  EXPECT_FALSE(IsSenderForged("", "ann@example.org"));
+  EXPECT_FALSE(IsSenderForged({}, "ann@example.org"));
 }
 
 TEST(Author, IsProvenByTheDomainInFrom) {
@@ -55,9 +82,9 @@ TEST(Author, IsProvenByTheDomainInFrom) {
   };
   for (const auto& row : rows) {
     const std::string fields = fmt::format("Authentication-Results: mx.test; {}\r\n", row.results);
-    EXPECT_EQ(ProveAuthor(fields, "example.org"), row.proof) << fields;
+    EXPECT_EQ(ProveAuthor(TranslateResults(fields), "example.org"), row.proof) << fields;
   }
-  EXPECT_EQ(ProveAuthor("", "example.org"), kNotChecked);
+  EXPECT_EQ(ProveAuthor({}, "example.org"), kNotChecked);
 }
 
 TEST(Author, FailsDmarcIfForwardedWhenOnlySpfMeetsAnEnforcedPolicy) {
@@ -79,7 +106,7 @@ TEST(Author, FailsDmarcIfForwardedWhenOnlySpfMeetsAnEnforcedPolicy) {
     const std::string fields =
         fmt::format("Authentication-Results: mx.test; dkim={}; dmarc={} header.from=example.org policy.dmarc={}\r\n",
                     row.dkim, row.dmarc, row.policy);
-    EXPECT_EQ(FailsDmarcIfForwarded(fields), row.fails) << fields;
+    EXPECT_EQ(FailsDmarcIfForwarded(TranslateResults(fields)), row.fails) << fields;
   }
 }
 
