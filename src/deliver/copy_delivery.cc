@@ -88,7 +88,7 @@ class CopySorter {
     if (own != nullptr) {
       AddOwn(index, *own, own->verdict.cls);
     } else if (account.empty()) {
-      AddCommon(index, recipient.role == mail::Role::kListPost ? ClassOfPost() : claim_.cls);
+      AddAsStranger(index);
     } else {
       unjudged_.emplace(index, std::move(account));
     }
@@ -104,7 +104,7 @@ class CopySorter {
     for (const auto& [recipient, account] : std::exchange(unjudged_, {})) {
       const mail::CopyVerdicts::Group* const group = copies.Find(account);
       if (group == nullptr) {
-        AddCommon(recipient, claim_.cls);
+        AddAsStranger(recipient);
         continue;
       }
       const mail::OwnVerdict& own = verdicts[static_cast<std::size_t>(group - copies.groups.data())];
@@ -133,10 +133,17 @@ class CopySorter {
     co_return base::Result<>();
   }
 
-  // A redirect has the class of its account's copy, and that account's allowlist must not decide for a list.
-  mail::Class ClassOfPost() const {
+  // The class of a redirect is that of its account's copy, and the class of a list's batch only gets it here. Neither
+  // decides for a list, or for those behind an alias or a list.
+  void AddAsStranger(std::uint32_t index) {
+    const mail::Recipient& recipient = claim_.envelope.recipients[index];
+    const bool is_led_to = recipient.role == mail::Role::kListPost || !recipient.sent_to.empty();
     const bool is_spam = common_ && mail::IsSpamClass(common_->cls) && stored_.approval() == mail::Approval::kNone;
-    return is_spam && mail::HasPersonalVerdicts(claim_.envelope.fields) ? common_->cls : claim_.cls;
+    if (!is_led_to || !is_spam || !mail::HasPersonalVerdicts(claim_.envelope.fields))
+      return AddCommon(index, claim_.cls);
+    if (common_->cls == mail::Class::kHeld && mail::HasOwnVerdict(recipient.role) && !IsReleased(index))
+      return quarantined_.push_back(index);
+    AddCommon(index, common_->cls);
   }
 
   void AddCommon(std::uint32_t recipient, mail::Class cls) {
@@ -146,7 +153,11 @@ class CopySorter {
 
   // The class is the queue's, which a release or a replay may have changed.
   void AddShared(std::uint32_t recipient) {
-    const bool is_released = shown_ && shown_->cls == mail::Class::kHeld && claim_.cls != mail::Class::kSuspect;
+    // A post leaves the quarantine without anybody's approval, so that its list can judge it.
+    const bool is_moved =
+        claim_.cls == mail::Class::kHeld && !mail::HasOwnVerdict(claim_.envelope.recipients[recipient].role);
+    const bool is_released =
+        shown_ && shown_->cls == mail::Class::kHeld && claim_.cls != mail::Class::kSuspect && !is_moved;
     parts_[{claim_.cls, claim_.envelope.fields + (is_released ? mail::ApprovalField() : "")}].push_back(recipient);
   }
 
@@ -156,7 +167,7 @@ class CopySorter {
     std::string fields = known->second;
     const mail::Role role = claim_.envelope.recipients[recipient].role;
     if (IsLiftedByApproval(own.verdict)) cls = mail::Class::kNormal;
-    // An archive is delivered if any other copy is, and a list keeps a quarantined post for its owners by itself.
+    // An archive is delivered if any other copy is, and a list leaves the quarantine to its members.
     if (cls == mail::Class::kHeld && mail::IsArchive(role) && claim_.cls != cls) cls = mail::Class::kSuspect;
     if (cls == mail::Class::kHeld && mail::HasOwnVerdict(role)) {
       if (!IsReleased(recipient)) return quarantined_.push_back(recipient);

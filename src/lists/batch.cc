@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "accounts/aliases.h"
+#include "lists/moderation.h"
 #include "lists/post_header.h"
 #include "routing/outside.h"
 
@@ -53,9 +54,12 @@ std::string FirstNoteOf(const routing::AddressBook& book, const store::SiteTable
     const queue::RecipientState state = mail.recipients[i].state;
     const mail::Recipient& other = mail.envelope.recipients[i];
     const auto address = mail::Address::Parse(other.address, mail::kStoredAddress);
+    // Without an approval, the list's copy would only join the one in that recipient's quarantine.
+    const bool is_quarantined =
+        mail.recipients[i].last.hold == queue::Hold::kFilter && !IsApproved(mail.recipients[list]);
     // The copy for a team's Sent folder, or for an archive, is not one that a member reads.
-    const bool gets_it = state != queue::RecipientState::kHeld && state != queue::RecipientState::kBounced &&
-                         other.notify != mail::kNotifyNever;
+    const bool gets_it = (state != queue::RecipientState::kHeld || is_quarantined) &&
+                         state != queue::RecipientState::kBounced && other.notify != mail::kNotifyNever;
     if (i == list || !address || !gets_it) continue;
     // The account may have been renamed while the post waited.
     const std::string account = accounts::CurrentAddress(table, book.AccountOf(*address));

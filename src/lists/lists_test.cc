@@ -249,8 +249,9 @@ TEST_F(ListsTest, APostWaitsForItsReason) {
       {.expected = "automatic", .sender = ""},
       {.expected = "", .moderation = Moderation::kNobody, .results = "dmarc=fail header.from=far.test"},
       {.expected = "", .moderation = Moderation::kNobody, .cls = mail::Class::kSuspect},
-      {.expected = "automatic", .moderation = Moderation::kNobody, .sender = ""},
-      {.expected = "spam", .moderation = Moderation::kNobody, .cls = mail::Class::kHeld},
+      {.expected = "spam", .cls = mail::Class::kHeld},
+      {.expected = "", .moderation = Moderation::kNobody, .sender = ""},
+      {.expected = "", .moderation = Moderation::kNobody, .cls = mail::Class::kHeld},
       {.expected = "automatic", .header = "From: pat@far.test\r\nAuto-Submitted: Auto-Replied\r\n"},
       {.expected = "loop", .header = HeaderForMembers("From: own@a.test\r\n", list_), .account = "own@a.test"},
   };
@@ -326,6 +327,18 @@ TEST_F(ListsTest, ABatchSkipsWhoHasUnsubscribedOrGetsTheMailAnyway) {
   mail.recipients.back().state = queue::RecipientState::kHeld;
   EXPECT_THAT(Distribute(FirstNoteOf(*book_, store::SiteTable(), mail, 0)),
               ElementsAre(ElementsAre("ann+x@a.test", "inner@a.test"), ElementsAre("pat@far.test")));
+}
+
+TEST_F(ListsTest, AMemberWhoHasThePostInQuarantineGetsAnotherCopyOnlyByAnApproval) {
+  queue::QueuedMail mail;
+  mail.envelope.recipients = {{.address = "team@a.test"}, {.address = "ann@a.test"}};
+  mail.recipients.resize(2);
+  mail.recipients[1].state = queue::RecipientState::kHeld;
+  mail.recipients[1].last.hold = queue::Hold::kFilter;
+  const auto served = [&] { return Distribute(FirstNoteOf(*book_, store::SiteTable(), mail, 0)); };
+  EXPECT_THAT(served(), ElementsAre(ElementsAre("pat@far.test")));
+  mail.recipients[0].last.NoteRelease(queue::Hold::kModerator);
+  EXPECT_THAT(served(), ElementsAre(ElementsAre("ann@a.test"), ElementsAre("pat@far.test")));
 }
 
 TEST_F(ListsTest, EachOfTenThousandMembersGetsOneCopyWhileOthersJoin) {

@@ -22,15 +22,18 @@ bool IsAutomaticReply(const Post& post) {
   return post.envelope->sender.empty() || mail::StartsWithIgnoreCase(kind, "auto-replied");
 }
 
-bool LooksLikeSpam(const Post& post) {
-  return post.cls == mail::Class::kSuspect || post.cls == mail::Class::kHeld;
-}
-
 AuthorProof ProofOf(const Post& post) {
   if (post.is_ours) return AuthorProof::kVerified;
   const std::optional<mail::Author> author = mail::AuthorOf(post.header);
   return author ? filter::sender::ProveAuthor(filter::ChecksOf(*post.envelope), author->address.domain)
                 : AuthorProof::kUnverified;
+}
+
+std::optional<Cause> WhyDoubtful(const Post& post) {
+  if (IsAutomaticReply(post)) return Cause::kAutomaticPost;
+  if (mail::IsSpamClass(post.cls)) return Cause::kSpamPost;
+  const bool fails_dmarc = filter::ChecksOf(*post.envelope).dmarc == filter::sender::Dmarc::State::kFail;
+  return fails_dmarc && !post.is_ours ? std::optional(Cause::kUnverifiedAuthor) : std::nullopt;
 }
 
 // Members see the From field, so that decides, and not the envelope sender.
@@ -45,8 +48,7 @@ bool IsFromMember(const routing::AddressBook& book, const routing::Expansion& me
 
 std::optional<Cause> WhyModerated(const routing::AddressBook& book, const List& list, const routing::Expansion& members,
                                   const Post& post) {
-  if (IsAutomaticReply(post)) return Cause::kAutomaticPost;
-  if (IsDoubtful(post)) return LooksLikeSpam(post) ? Cause::kSpamPost : Cause::kUnverifiedAuthor;
+  if (const std::optional<Cause> doubt = WhyDoubtful(post)) return doubt;
   // A trusted client may name any author, so it cannot speak for an owner.
   if (post.is_ours && std::ranges::count(list.row.owners, post.envelope->auth_account) > 0) return std::nullopt;
   if (list.row.moderation == Moderation::kEverybody) return Cause::kModeratedList;
@@ -72,10 +74,6 @@ std::optional<Cause> WhyHeld(const routing::AddressBook& book, const List& list,
                              const Post& post) {
   if (HasPassed(post.header, list)) return Cause::kListLoop;
   if (list.row.moderation != Moderation::kNobody) return WhyModerated(book, list, members, post);
-  // Outside members get copies from the list's address, so their automatic replies would go round for ever.
-  if (list.row.has_list_fields && IsAutomaticReply(post)) return Cause::kAutomaticPost;
-  // PostWatch has moved it here from the quarantine of the list's address, which nobody reads.
-  if (post.cls == mail::Class::kHeld) return Cause::kSpamPost;
   // The DNS did not answer when the post arrived, and it is too late to defer it.
   if (list.row.is_for_members_only && !post.is_admitted && ProofOf(post) == AuthorProof::kUnknownForNow)
     return Cause::kUnverifiedAuthor;
@@ -83,8 +81,7 @@ std::optional<Cause> WhyHeld(const routing::AddressBook& book, const List& list,
 }
 
 bool IsDoubtful(const Post& post) {
-  return LooksLikeSpam(post) ||
-         (post.envelope->fields.contains("dmarc=fail") && ProofOf(post) != AuthorProof::kVerified);
+  return WhyDoubtful(post).has_value();
 }
 
 std::string VerifiedAuthorOf(const Post& post) {

@@ -30,7 +30,8 @@ bool IsRefused(const routing::AddressBook& book, const List& list, const routing
 // Returns why a post that is not refused waits, or nothing if it goes to the members at once.
 std::optional<queue::Cause> WhyHeld(const routing::AddressBook& book, const List& list,
                                     const routing::Expansion& members, const Post& post);
-// Returns whether the post is spam or forged, which a list must not send under its own name.
+// Returns whether the post is spam, forged or an automatic reply. A list must not send those under its own name, which
+// would vouch for the first two, and bring the answers to the third back to the list for ever.
 bool IsDoubtful(const Post& post);
 // The address in its From field, if the post is known to come from there or from that domain. Otherwise empty.
 std::string VerifiedAuthorOf(const Post& post);

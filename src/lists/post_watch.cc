@@ -25,12 +25,12 @@ constexpr std::chrono::seconds kBetweenSearchesMin{2};
 constexpr int kRestPerSearchTime = 200;  // So that a long queue costs half a percent of the shard.
 constexpr std::uint32_t kSearchedAtOnce = 8;
 
-// Nobody reads the quarantine of a list's address. The list holds spam too, and its owners see it there. A mail with a
-// virus stays with the operator.
+// Nobody reads the quarantine of a list's address. A moderated list holds such a post for its owners, and any other
+// leaves it to the verdicts of its members. A mail with a virus stays with the operator.
 std::vector<std::uint32_t> QuarantinedListsOf(const queue::QueuedMail& mail) {
   std::vector<std::uint32_t> found = deliver::held::QuarantinedRecipientsOf(mail, nullptr);
   std::erase_if(found, [&mail](std::uint32_t i) {
-    return mail.envelope.recipients[i].role != mail::Role::kListPost || IsApproved(mail.recipients[i]) ||
+    return !IsListItself(mail.envelope.recipients[i]) || IsApproved(mail.recipients[i]) ||
            !deliver::held::IsForUsers(mail);
   });
   return found;
@@ -117,12 +117,12 @@ async::Task<base::Result<>> PostWatch::Search(replog::PartitionId partition, Fou
         if (!list.sent_to.empty() && list.sent_to != list.address) found->loads[list.sent_to].Add(mail);
         if (!runs_here) continue;
         Waiting& waiting = found->waiting[list.address];
-        waiting.partition = partition;
+        if (waiting.urgent.empty()) waiting.partition = partition;
         waiting.count += 1;
         waiting.oldest = std::min(waiting.oldest, mail.queued_at);
         // These two are left to the reminder. An owner who redirects to the list would otherwise cause a loop.
-        if (post.reason != queue::Cause::kSpamPost && post.reason != queue::Cause::kAutomaticPost)
-          waiting.urgent.insert(mail.id);
+        const bool is_urgent = post.reason != queue::Cause::kSpamPost && post.reason != queue::Cause::kAutomaticPost;
+        if (is_urgent && !mail.recipients[post.recipient].was_told) waiting.urgent.emplace(mail.id, post.recipient);
       }
       std::vector<std::uint32_t> quarantined = QuarantinedListsOf(mail);
       if (quarantined.empty() || !runs_here) continue;
@@ -168,9 +168,11 @@ async::Task<base::Result<>> PostWatch::TellOwners(List list, const Waiting* wait
   own.text = mail::ComposeMessage(
       header, {.content = TextForOwners(list, waiting->count, IsFull(list.address), world_.console_url())});
   ASSIGN_OR_CO_RETURN(queue::Notice notice, co_await queue::Originate(std::move(own), world_.queue->NewNoticeBody()));
-  CO_RETURN_IF_ERROR(
-      co_await world_.queue->EnqueueInto(waiting->partition, std::move(notice.envelope), std::move(notice.body)));
-  co_return base::Result<>();
+  std::vector<queue::NamedInDigest> named;
+  for (const auto& [id, recipient] : waiting->urgent) {
+    if (id.partition == waiting->partition && named.size() < kWaitingPostsMax) named.push_back({id.index, recipient});
+  }
+  co_return co_await world_.queue->TellOfHeld(waiting->partition, std::move(named), std::move(notice));
 }
 
 std::optional<std::string> PostWatch::Warning() const {

@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "accounts/site.h"
@@ -19,8 +20,8 @@
 
 namespace lists {
 
-// It reports on the partitions of the queue that this node runs. What the owners have been told is only in memory, so a
-// restart or a failover brings a reminder forward.
+// It reports on the partitions of the queue that this node runs. A mail to the owners marks the new posts of its own
+// partition as told, in the same log entry. The rest is in memory, so a restart can bring a daily reminder forward.
 //
 // Thread: the queue's shard. Borrows the world. Registers its metrics. Start() once, then await Stop().
 class PostWatch {
@@ -54,15 +55,16 @@ class PostWatch {
   bool IsFull(const std::string& list) const;
 
  private:
+  using Posts = std::set<std::pair<queue::QueueId, std::uint32_t>>;  // With the position of the list in the envelope.
   struct Waiting {
     std::uint64_t count = 0;
     base::WallTime oldest = base::WallTime::max();
-    std::set<queue::QueueId> urgent{};  // Those that are worth a mail of their own.
-    replog::PartitionId partition{};    // One that this node runs, for that mail.
+    Posts urgent{};                   // The posts that are worth a mail of their own, and are not marked as told.
+    replog::PartitionId partition{};  // One that this node runs, for that mail.
   };
   struct Told {
     base::SteadyTime at;
-    std::set<queue::QueueId> urgent;
+    Posts urgent;
   };
   struct Load {
     std::uint64_t count = 0;

@@ -26,6 +26,15 @@ class PostWatchTest : public ::testing::Test {
     options.make_queue = queue::MakeQueueInto(queue);
     return options;
   }
+  PostWatch::World WorldWith(base::MetricsRegistry* metrics) {
+    return {.executor = node_.executor(),
+            .queue = queue_,
+            .table = &table_,
+            .clock = &node_.clock(),
+            .metrics = metrics,
+            .console_url = [] { return ""; },
+            .node_queues = [] { return std::vector<replog::PartitionId>(); }};
+  }
   void SetOwners(std::vector<std::string> owners) {
     table_.Put("list/a.test/team",
                base::EncodeRecord(accounts::MailingList{.has_list_fields = true, .owners = std::move(owners)}));
@@ -57,13 +66,7 @@ class PostWatchTest : public ::testing::Test {
   store::TestNode node_{Options(&queue_)};
   store::SiteTable table_;
   base::MetricsRegistry metrics_;
-  PostWatch watch_{{.executor = node_.executor(),
-                    .queue = queue_,
-                    .table = &table_,
-                    .clock = &node_.clock(),
-                    .metrics = &metrics_,
-                    .console_url = [] { return ""; },
-                    .node_queues = [] { return std::vector<replog::PartitionId>(); }}};
+  PostWatch watch_{WorldWith(&metrics_)};
 };
 
 TEST_F(PostWatchTest, OwnersHearOfNewPostsAtMostEveryTenMinutes) {
@@ -74,6 +77,16 @@ TEST_F(PostWatchTest, OwnersHearOfNewPostsAtMostEveryTenMinutes) {
   EXPECT_EQ(MailsAfter({}), 0);
   EXPECT_EQ(MailsAfter(PostWatch::kBetweenMails), 1);
   EXPECT_EQ(MailsAfter(PostWatch::kBetweenMails), 0);
+}
+
+TEST_F(PostWatchTest, ANodeThatTakesOverTellsOnlyOfNewPosts) {
+  Hold(queue::Cause::kNonMember);
+  base::MetricsRegistry metrics;
+  PostWatch before(WorldWith(&metrics));
+  node_.Do(before.Run());
+  EXPECT_EQ(MailsAfter(PostWatch::kBetweenMails), 1);
+  Hold(queue::Cause::kNonMember);
+  EXPECT_EQ(MailsAfter({}), 1);
 }
 
 TEST_F(PostWatchTest, APostIsRecalledDailyAndNeverExpires) {

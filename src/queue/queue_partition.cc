@@ -116,7 +116,8 @@ MailState* QueuePartition::Record(const OutcomeEntry& entry) {
     slot.state = outcome.state;
     slot.next_attempt = outcome.next_attempt;
     // That was word of a delay, and no digest has named the mail. An older replica would not know to clear it.
-    if (entry.form == Form::kTyped && outcome.attempt.hold == Hold::kFilter) slot.told_of_delay = false;
+    const bool will_be_named = outcome.attempt.hold == Hold::kFilter || outcome.attempt.hold == Hold::kModerator;
+    if (entry.form == Form::kTyped && will_be_named) slot.told_of_delay = false;
   }
   return mail;
 }

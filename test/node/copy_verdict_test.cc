@@ -1,6 +1,8 @@
 // A copy's folder, keywords and verdict depend on its own account alone, however it travels. Accounts get random lists,
-// correspondents and reports, and the same message then reaches each of them in every way.
+// correspondents and reports, and the same message then reaches each of them in every way. An outside
+// member of the lists has the verdict of a stranger.
 #include <chrono>
+#include <fstream>
 #include <map>
 #include <memory>
 #include <random>
@@ -22,6 +24,7 @@
 #include "node/accounts/account_service.h"
 #include "node/client.h"
 #include "node/filter/recipient_checks.h"
+#include "node/mail_taker.h"
 #include "node/node_rig.h"
 #include "sieve/account/account_scripts.h"
 
@@ -35,9 +38,12 @@ using Fates = std::map<std::string, std::string>;  // By account: the folder, th
 constexpr int kVerdictRounds = 12;
 constexpr std::string_view kSendersDomain = "far.test";
 const Addresses kReaders{"ann@example.test", "ben@example.test", "cora@example.test", "dirk@example.test"};
+const std::string kOutsider = "out@away.test";
+const std::string kAliasOfOutsider = "alias.out@example.test";
 
+// With the alias of the outsider.
 Addresses ReadersWith(std::string_view prefix) {
-  Addresses addresses;
+  Addresses addresses{kAliasOfOutsider};
   for (const std::string& reader : kReaders) addresses.push_back(std::string(prefix) + reader);
   return addresses;
 }
@@ -48,17 +54,26 @@ class NodeCopyVerdict : public testing::Test {
     dns_.Add(fmt::format("s._domainkey.{}", kSendersDomain), net::DnsType::kTxt,
              net::EncodeTxt(filter::sender::TestEd25519Key().RecordText()));
     dns_thread_ = std::jthread([this] { dns_context_.run(); });
-    rig_ = std::make_unique<NodeRig>(RigOptions{
-        .image = FormattedImage(96u << 20), .folder = folder_.path(), .dns_servers = {dns_server_.address()}});
+    const std::string rules = (folder_.path() / "rules").string();
+    std::ofstream(rules) << "prize 25 Subject: ^prize-\n";
+    rig_ = std::make_unique<NodeRig>(RigOptions{.image = FormattedImage(96u << 20),
+                                                .folder = folder_.path(),
+                                                .dns_servers = {dns_server_.address()},
+                                                .routes = {taker_.route()},
+                                                .filter_rules = rules});
     ASSERT_EQ(rig_->start_error(), "");
     for (const std::string& reader : kReaders) {
       rig_->AddAccount(reader);
       Command("alias.add", {{"address", "alias." + reader}, {"targets", boost::json::array{reader}}});
       AddRedirector("via." + reader, reader);
     }
-    const boost::json::array members(kReaders.begin(), kReaders.end());
+    Command("alias.add", {{"address", kAliasOfOutsider}, {"targets", boost::json::array{kOutsider}}});
+    boost::json::array members(kReaders.begin(), kReaders.end());
+    members.emplace_back(kOutsider);
     Command("list.add", {{"address", "plain@example.test"}, {"members", members}});
     Command("list.add", {{"address", "talk@example.test"}, {"members", members}, {"list_fields", true}});
+    AddRedirector("via.plain@example.test", "plain@example.test");
+    AddRedirector("via.talk@example.test", "talk@example.test");
   }
   void TearDown() override {
     rig_.reset();
@@ -94,18 +109,18 @@ class NodeCopyVerdict : public testing::Test {
     return word;
   }
 
-  // No message is quarantined for a stranger, because a list would keep it for its owners.
-  std::string DrawMessage(const std::string& name, const std::string& sender) {
+  // A prize is quarantined for a stranger. It is signed, so that an allowlist lets it through.
+  std::string DrawMessage(const std::string& name, const std::string& sender, bool is_prize) {
     std::string words;
     for (int i = 1; i <= 40; ++i) words += Word() + (i % 8 == 0 ? "\r\n" : " ");
-    std::string text =
-        fmt::format("From: {} <{}>\r\nTo: friends@example.test\r\nSubject: {}\r\n", name, sender, Word());
+    std::string text = fmt::format("From: {} <{}>\r\nTo: friends@example.test\r\nSubject: {}{}\r\n", name, sender,
+                                   is_prize ? "prize-" : "", Word());
     if (!OneIn(3))
       text += fmt::format("Date: Thu, 24 Dec 2026 06:00:00 +0000\r\nMessage-ID: <{}@far.test>\r\n", Word());
     text += "MIME-Version: 1.0\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\r\n" + words;
     if (OneIn(3)) text += "--b\r\nContent-Type: application/octet-stream; name=\"tool.exe\"\r\n\r\nMZ\r\n";
     text += "--b--\r\n";
-    if (OneIn(4)) return text;
+    if (!is_prize && OneIn(4)) return text;
     return filter::sender::Signed(
         *filter::sender::DkimSigner::Make(filter::sender::TestEd25519Key(), kSendersDomain, "s"), text);
   }
@@ -135,12 +150,17 @@ class NodeCopyVerdict : public testing::Test {
     smtp.ReadToEnd();
   }
 
-  // Waits until every copy is delivered or held, and returns the mails that are left.
+  // Waits until every copy is delivered or held, and every post has left the quarantine of its list, and returns the
+  // mails that are left.
   std::vector<queue::QueuedMail> AwaitQueue() {
     const auto is_settled = [](const queue::QueuedMail& mail) {
-      return std::ranges::all_of(mail.recipients, [](const queue::RecipientStatus& one) {
-        return queue::IsOver(one.state) || one.state == queue::RecipientState::kHeld;
-      });
+      for (std::size_t i = 0; i < mail.recipients.size(); ++i) {
+        const queue::RecipientStatus& one = mail.recipients[i];
+        const bool is_moved_on =
+            mail.envelope.recipients[i].role == mail::Role::kListPost && one.last.hold == queue::Hold::kFilter;
+        if (is_moved_on || !(queue::IsOver(one.state) || one.state == queue::RecipientState::kHeld)) return false;
+      }
+      return true;
     };
     const auto end = std::chrono::steady_clock::now() + kPatience;
     while (std::chrono::steady_clock::now() < end) {
@@ -177,25 +197,40 @@ class NodeCopyVerdict : public testing::Test {
     return fates;
   }
 
-  void CheckRound() {
+  void CheckRound(bool is_prize) {
     const std::string name = fmt::format("P{} H{}", Word(), Word());
     const std::string sender = fmt::format("{}@{}", Word(), kSendersDomain);
-    const std::string text = DrawMessage(name, sender);
+    const std::string text = DrawMessage(name, sender, is_prize);
     std::map<std::string, Drawn> drawn;
     for (const std::string& reader : kReaders) drawn[reader] = DrawKnowledge(reader, name, sender, text);
+    const std::string& winner = kReaders[random_() % kReaders.size()];
+    if (is_prize) {
+      List(winner, sender, Opinion::kGood);
+      drawn[winner].blocks = false;
+    }
 
     for (const std::string& reader : kReaders) Send({reader}, sender, text);
+    Send({kAliasOfOutsider}, sender, text);
     Fates alone = TakeFates();
-    ASSERT_EQ(alone.size(), kReaders.size());
+    ASSERT_EQ(alone.size(), kReaders.size() + (is_prize ? 1 : 0));
+    if (is_prize) ASSERT_EQ(alone[kOutsider], "quarantine");
+    if (is_prize) EXPECT_NE(alone[winner], "quarantine");
     for (const auto& [reader, knows] : drawn) {
-      EXPECT_EQ(alone[reader] == "quarantine" || alone[reader].contains("bad_sender"), knows.blocks) << alone[reader];
+      if (alone[reader] == "quarantine") {
+        EXPECT_TRUE(knows.blocks || is_prize);
+      } else {
+        EXPECT_EQ(alone[reader].contains("bad_sender"), knows.blocks) << alone[reader];
+      }
       EXPECT_TRUE(knows.has_written || !alone[reader].contains("; correspondent")) << alone[reader];
     }
-    const std::pair<std::string_view, Addresses> ways[] = {{"with others", kReaders},
-                                                           {"by aliases", ReadersWith("alias.")},
-                                                           {"by a plain list", {"plain@example.test"}},
-                                                           {"by a list with fields", {"talk@example.test"}},
-                                                           {"by redirects", ReadersWith("via.")}};
+    const std::pair<std::string_view, Addresses> ways[] = {
+        {"with others", ReadersWith("")},
+        {"by aliases", ReadersWith("alias.")},
+        {"by a plain list", {"plain@example.test"}},
+        {"by a list with fields", {"talk@example.test"}},
+        {"by redirects", ReadersWith("via.")},
+        {"by a redirect to a plain list", {"via.plain@example.test"}},
+        {"by a redirect to a list with fields", {"via.talk@example.test"}}};
     for (const auto& [way, recipients] : ways) {
       Send(recipients, sender, text);
       EXPECT_EQ(TakeFates(), alone) << way << "\n" << text;
@@ -203,6 +238,7 @@ class NodeCopyVerdict : public testing::Test {
   }
 
   Folder folder_;
+  MailTaker taker_;
   asio::io_context dns_context_{1};
   net::DnsTable dns_;
   net::DnsTestServer dns_server_{&dns_context_, &dns_};
@@ -215,7 +251,7 @@ class NodeCopyVerdict : public testing::Test {
 
 TEST_F(NodeCopyVerdict, IsTheSameAloneWithOthersByAnAliasByAListAndByARedirect) {
   reputation_ = rig_->parts().known_senders->Write(filter::KnownSenders::Part::kReputation);
-  for (int round = 0; round < kVerdictRounds && !HasFailure(); ++round) CheckRound();
+  for (int round = 0; round < kVerdictRounds && !HasFailure(); ++round) CheckRound(/*is_prize=*/round % 3 == 1);
 }
 
 }  // namespace

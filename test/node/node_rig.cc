@@ -117,6 +117,7 @@ NodeRig::NodeRig(RigOptions options) : folder_(std::move(options.folder)) {
   if (!options.keeps_deleted) config.undelete_keep_days = 0;
   config.routes = std::move(options.routes);
   config.deliver_tls_reports = options.tls_reports;
+  config.filter_rules = std::move(options.filter_rules);
   config.filter_after_commit = std::move(options.filter_after_commit);
   config.session_threads = std::move(options.session_threads);
   auto started = Run(node::Node::Start(std::move(config), std::move(world)));

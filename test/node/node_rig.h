@@ -78,6 +78,7 @@ struct RigOptions {
   std::unique_ptr<filter::Judge> judge{};       // Null: the node's own.
   std::vector<std::string> dns_servers{};       // As in dns.servers.
   std::vector<std::string> routes{};            // As in deliver.routes.
+  std::string filter_rules{};                   // As in filter.rules.
   std::string filter_after_commit = "never";    // As in filter.after_commit.
   std::string session_threads = "0";            // As the key.
   std::optional<std::uint64_t> reorder_seed{};  // Operations in flight at the disk have their turns in a random order.

@@ -1,4 +1,4 @@
-// The commands with which owners run their lists, and the parts of list.add and list.remove that concern such lists.
+// The commands with which owners run their lists, and the parts of list.add and list.remove that concern posts.
 #pragma once
 
 #include <string>
@@ -20,7 +20,7 @@ boost::json::object ListJson(const std::string& address, const accounts::Mailing
 // Errors: kInvalid, kNotFound (an owner has no account).
 async::Task<base::Result<>> ReadPostSettings(const AccountParts* parts, const op::ListAdd* request,
                                              accounts::MailingList* list);
-// Before a list stops taking posts, which would leave the waiting ones to nobody. Errors: kBusy.
+// Checks that a list can be removed, which would leave its queued posts to nobody. Errors: kBusy.
 async::Task<base::Result<>> CheckNoPostWaits(const AccountParts* parts, std::string address);
 
 }  // namespace admin

@@ -7,6 +7,7 @@
 #include "accounts/final_recipients.h"
 #include "accounts/policy.h"
 #include "accounts/sending_rule.h"
+#include "gateway/mixed_versions/entry_versions.h"
 #include "lists/batch.h"
 #include "lists/moderation.h"
 #include "lists/post_header.h"
@@ -16,6 +17,7 @@
 #include "mail/header/header.h"
 #include "mail/header/submitted_field.h"
 #include "queue/delivery_log.h"
+#include "queue/held_mail.h"
 #include "routing/lookup.h"
 #include "routing/outside.h"
 #include "smtp/submission/mail_policies.h"
@@ -37,6 +39,9 @@ class ListCourier::Attempt {
     const std::optional<queue::QueuedMail> queued = world_.queue->Show(claim_.id);
     if (!queued) co_return Outcome(queue::Outcome::kRetryLater, "4.3.0", "the mail has been removed");
     is_approved_ = lists::IsApproved(queued->recipients[recipient_]);
+    // lists::PostWatch lets all other posts out of the quarantine by itself, which overrules no verdict.
+    const bool needs_administrator = queue::HasVirus(*queued) || !claim_.envelope.auth_account.empty();
+    is_cleared_ = is_approved_ || (queued->cls == mail::Class::kHeld && needs_administrator);
     auto outcome = co_await Decide(&*queued);
     if (outcome) co_return *std::move(outcome);
     co_return Outcome(queue::Outcome::kRetryLater, "4.3.0", outcome.error().message());
@@ -127,8 +132,8 @@ class ListCourier::Attempt {
   async::Task<base::Result<>> Queue(const lists::List* list, lists::Batch batch) {
     // Any other copy for another site leaves as that of an alias does (signing/forwarding.h).
     const bool is_vetted = is_approved_ || list->row.moderation != accounts::MailingList::Moderation::kNobody;
-    const bool is_own_mail =
-        batch.is_outside && list->row.has_list_fields && (is_vetted || !lists::IsDoubtful(AsPost()));
+    const bool is_own_mail = batch.is_outside && list->row.has_list_fields && !mail::IsSpamClass(ClassOfBatch()) &&
+                             (is_vetted || !lists::IsDoubtful(AsPost()));
     sieve::EditedHeader header{.fields = is_first_ ? lists::HeaderForMembers(header_, *list) : header_,
                                .replaced_bytes = header_.size()};
     if (is_own_mail && !MayKeepAuthor())
@@ -136,6 +141,17 @@ class ListCourier::Attempt {
     queue::Notice notice{.envelope = EnvelopeFor(*list, std::move(batch), is_own_mail)};
     ASSIGN_OR_CO_RETURN(notice.body, co_await bytes_.Copy(notice.envelope.cls, world_.queue->NewNoticeBody(), &header));
     co_return co_await world_.queue->FollowUp(claim_.id, recipient_, 0, std::move(notice));
+  }
+
+  // A batch of class held is quarantined for all its members. One of class suspect reaches DeliverByVerdict(), which
+  // quarantines the copies whose own verdicts say so. That takes the evidence, and no node before cluster version 7.
+  mail::Class ClassOfBatch() const {
+    if (is_cleared_) return mail::Class::kNormal;
+    if (claim_.cls != mail::Class::kHeld) return claim_.cls;
+    const mail::StoredVerdicts stored(claim_.envelope.fields, claim_.envelope.id);
+    const bool is_judged = !stored.Evidence().empty() && stored.Common().value_or(mail::Verdict()).cls == claim_.cls &&
+                           world_.mail->AllNodesHaveVersion(gateway::kVersionOfTypedQueue);
+    return is_judged ? mail::Class::kSuspect : mail::Class::kHeld;
   }
 
   // A redirect keeps the envelope, but its author has not chosen the list, and the script may have edited the header.
@@ -163,9 +179,9 @@ class ListCourier::Attempt {
       envelope = came;
       // The members are judged when they get their copies. An approval overrules the common verdict for them.
       envelope.fields =
-          mail::FieldsForOthers(came.fields, is_approved_ ? mail::Approval::kApproved : mail::Approval::kNone);
+          mail::FieldsForOthers(came.fields, is_cleared_ ? mail::Approval::kApproved : mail::Approval::kNone);
     }
-    envelope.cls = is_approved_ ? mail::Class::kNormal : ClassOfOnwardMail(claim_);
+    envelope.cls = ClassOfBatch();
     const std::string bounce_address = accounts::BounceAddressOf(list.address, list.row);
     envelope.sender = came.sender.empty() || bounce_address.empty() ? came.sender : bounce_address;
     envelope.aliases = {list.address};
@@ -184,9 +200,10 @@ class ListCourier::Attempt {
   const bool is_first_;  // No member has the post yet.
   const std::shared_ptr<const routing::AddressBook> book_ = world_.tables();
   ClaimedBytes bytes_;
-  bool is_approved_ = false;
-  std::string note_;    // See lists/batch.h.
-  std::string header_;  // Without the empty line.
+  bool is_approved_ = false;  // By a moderator of this list.
+  bool is_cleared_ = false;   // A moderator or an administrator has let the post through, whatever its verdict.
+  std::string note_;          // See lists/batch.h.
+  std::string header_;        // Without the empty line.
 };
 
 ListCourier::ListCourier(World world)

@@ -84,8 +84,29 @@ class OneNodeTest(ListCase):
         self.posthorn("list", "reject", TEAM, self.await_posts(1)["waits"]["id"])
         self.posthorn("list", "add", TEAM, "--run-by", "none", "--moderation", "nobody", "--list-fields")
         self.assertEqual(copy_of("with fields"), (True, True, TEAM, False))
-        self.assertEqual(self.deliver("", TEAM, sender="", text=FRONT + mail_text("a bounce", STRANGER, TEAM)), 250)
-        self.assertEqual(self.await_posts(1)["a bounce"]["reason"], "automatic")
+
+    def test_an_automatic_reply_passes_any_unmoderated_list_under_its_own_name(self):
+        self.start_site(has_fields=False)
+        for option in ("--no-list-fields", "--list-fields"):
+            self.posthorn("list", "add", TEAM, option)
+            self.deliver("", TEAM, sender=PAT, text=FRONT + "Auto-Submitted: auto-replied\r\n" + mail_text(option, PAT, TEAM))
+        self.assertEqual([email.message_from_bytes(mail.text)["From"] for key, mail in self.outside().items() if SAM in key], [PAT, PAT])
+
+    def test_a_quarantined_post_waits_for_each_member_of_any_unmoderated_list(self):
+        def held():
+            mails = (self.node.call("queue.show", id=row["id"]) for row in self.rows("queue", "list"))
+            return sorted((one["address"], one.get("hold")) for mail in mails for one in mail["recipients"] if one["state"] != "delivered")
+        self.start_site(has_fields=False)
+        for option in ("--no-list-fields", "--list-fields"):
+            self.posthorn("list", "add", TEAM, option)
+            self.post(f"prize {option}", STRANGER)
+            wait_until(lambda: {row["address"] for row in self.rows("quarantine", "list")} >= {BOB, CAROL}, "the members' quarantine", 60)
+            wait_until(lambda: sum(row["held"] for row in self.rows("queue", "list")) == 4, "four held copies", 60)
+            self.assertEqual(held(), [(member, "quarantine") for member in (BOB, CAROL, PAT, SAM)])
+            self.assertEqual([mail for mail in self.far.mails if f"prize {option}".encode() in mail.text], [])
+            self.posthorn("queue", "release", "--hold", "quarantine")
+            self.assertCountEqual([to for key in self.outside() if key[0] == f"prize {option}" for to in key[1:]], [PAT, SAM])
+        self.await_subjects(BOB, "prize --no-list-fields", "prize --list-fields")
 
     def test_a_members_only_list_goes_by_the_verified_from_field(self):
         self.start_site(NOBODY, "--members-only", has_fields=False)
