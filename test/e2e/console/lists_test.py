@@ -61,6 +61,14 @@ class ListsTest(ConsoleCase):
         self.do_dialog("Subscribe again", {}, "Subscribe again")
         self.see_no_more("Unsubscribed")
 
+    def test_the_posts_of_a_plain_members_only_list_can_be_opened(self) -> None:
+        self.start_site()
+        self.posthorn("list", "add", TEAM, ALICE, "--members-only")
+        self.log_in(ALICE)
+        self.open_page("lists", TEAM)
+        self.press("Waiting posts")
+        self.see("No post is waiting", "dialog")
+
 
 if __name__ == "__main__":
     run_cluster_tests()

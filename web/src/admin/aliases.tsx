@@ -224,10 +224,10 @@ export const ListsPage = ({ subject }: { subject: string }) => (
       [t("lists.members"), (list) => <SomeOf addresses={list.members} />],
       [
         t("lists.run_by"),
-        ({ address, owners = [], list_fields, moderation = "nobody" }) => (
+        ({ address, owners = [], list_fields, members_only, moderation = "nobody" }) => (
           <>
             <SomeOf addresses={owners} />
-            {(list_fields || moderation !== "nobody") && hasRole("domain-admin") && (
+            {(list_fields || members_only || moderation !== "nobody") && hasRole("domain-admin") && (
               <button onClick={() => showDialog(address, <WaitingPosts address={address} />)}>
                 {t("my_lists.posts")}
               </button>
