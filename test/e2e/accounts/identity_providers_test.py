@@ -1,4 +1,4 @@
-"""The recipes of docs/reference/directories.md, with the tokens and the SCIM requests that each provider sends by default."""
+"""The recipes of docs/guide/identity-providers.md, with the tokens and the SCIM requests that each provider sends by default."""
 
 import imaplib
 import os
@@ -17,7 +17,7 @@ from fixtures.posthorn_node import ROOT, await_log
 from fixtures.providers.identity_provider import SECRET, Claims, IdentityProvider
 from fixtures.run_tests import long_test
 
-MANUAL = pathlib.Path(ROOT, "docs/reference/directories.md")
+MANUAL = pathlib.Path(ROOT, "docs/guide/identity-providers.md")
 KIM, LEE, PAT, MAX = (f"{name}@example.test" for name in ("kim.long", "lee", "pat", "max"))
 TENANT = "TENANT_ID"
 
@@ -42,7 +42,7 @@ class ProviderCase(OrganisationCase):
 
     def follow_recipe(self, heading: str, without: str = "$^") -> None:
         """With the mock in the place of the provider's hosts. Lines that begin with `without` are left out."""
-        recipe = MANUAL.read_text().split(f"### {heading}\n")[1].split("```toml\n")[1].split("```")[0]
+        recipe = MANUAL.read_text().split(f"## {heading}\n")[1].split("```toml\n")[1].split("```")[0]
         recipe = re.sub(r'https://[^/"]+', self.provider.url, recipe).replace("example.org", "example.test")
         recipe = re.sub(r'/etc/posthorn/[^"]+', str(self.provider.secret_file), recipe)
         recipe = re.sub(f"(?m)^({without}) = .*\n", "", recipe)
