@@ -381,6 +381,8 @@ async::Task<std::optional<queue::RecipientOutcome>> LocalCourier::RunScripts(con
   if (outcome) co_return *std::move(outcome);
   const bool is_full = outcome.error().code() == base::Errc::kOverQuota;
   if (is_full) co_return co_await OutcomeOfFull(claim, stop);
+  if (outcome.error().code() == base::Errc::kLimit)
+    at_limit_.Note({stop.account, claim->id, stop.recipient, outcome.error().message()});
   failed_at_[mailboxes_->PartitionOf(stop.account)] = clock_->SteadyNow();
   co_return OutcomeOfFailure(stop.recipient, outcome.error());
 }

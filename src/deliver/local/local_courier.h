@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "deliver/concurrency_limit.h"
 #include "deliver/courier.h"
+#include "deliver/local/accounts_at_limit.h"
 #include "deliver/local/claimed_bytes.h"
 #include "deliver/local/script_delivery.h"
 #include "deliver/settled_marks.h"
@@ -71,7 +72,8 @@ class LocalCourier final : public Courier {
                      .clock = clock,
                      .await_spare_time = std::move(await_spare_time)},
         started_at_(clock->WallNow()),
-        settled_(queue, options_.settled) {}
+        settled_(queue, options_.settled),
+        at_limit_(queue) {}
 
   async::Task<void> Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) override;
 
@@ -88,6 +90,7 @@ class LocalCourier final : public Courier {
 
   // The account that gets a recipient's mail; whether it exists is not known here.
   std::string AccountOf(const std::string& recipient) const;
+  const AccountsAtLimit& accounts_at_limit() const { return at_limit_; }
 
  private:
   // A claim, or those of its recipients who get the mail alike.
@@ -171,6 +174,7 @@ class LocalCourier final : public Courier {
   base::WallTime started_at_;
   std::map<std::string, base::WallTime, std::less<>> served_since_;  // Domains that came with a reload.
   SettledMarks settled_;
+  AccountsAtLimit at_limit_;
   EnvelopeRecorder recorder_;
   ScriptDelivery* scripts_ = nullptr;
   const scheduling::World* scheduling_ = nullptr;

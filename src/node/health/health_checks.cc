@@ -11,6 +11,7 @@
 #include "accounts/login/api_tokens.h"
 #include "admin/accounts/forwarding.h"
 #include "async/deadline.h"
+#include "deliver/local/local_courier.h"
 #include "filter/decoder/decoders.h"
 #include "lists/post_watch.h"
 #include "net/certificate_facts.h"
@@ -80,6 +81,17 @@ std::vector<admin::StatusWarning> WarningsOfChunks(const replog::ChunkStatus& ch
   return warnings;
 }
 
+std::vector<admin::StatusWarning> WarningsOfLimits(const deliver::LocalCourier* courier) {
+  std::vector<admin::StatusWarning> warnings;
+  if (courier == nullptr) return warnings;
+  for (const deliver::AccountsAtLimit::Waiting& waiting : courier->accounts_at_limit().List()) {
+    warnings.push_back({.key = "account",
+                        .text = fmt::format("mail for {} is deferred: {}; after a fix, run `posthorn queue flush`",
+                                            waiting.account, waiting.why)});
+  }
+  return warnings;
+}
+
 }  // namespace
 
 HealthChecks::HealthChecks(Node::Parts* parts) : parts_(parts), stranded_(parts->accounts->site()) {
@@ -114,6 +126,7 @@ std::vector<admin::StatusWarning> HealthChecks::OfNode() const {
   }
   std::ranges::move(WarningsOfChunks(parts_->log->chunks().Status()), std::back_inserter(warnings));
   std::ranges::move(WarningsOfHolds(*parts_->queue), std::back_inserter(warnings));
+  std::ranges::move(WarningsOfLimits(parts_->courier.get()), std::back_inserter(warnings));
   std::ranges::move(NextHopWarnings(*parts_), std::back_inserter(warnings));
   if (parts_->volume->Scrub().lost_records > 0) {
     warnings.push_back({.key = "scrub",
