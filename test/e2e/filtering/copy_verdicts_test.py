@@ -107,10 +107,13 @@ class CopyVerdicts(unittest.TestCase):
         wait_until(lambda: CY not in self.opinions(ALICE), "the block ends")
         self.assertEqual(write("dinner"), ("INBOX", "INBOX"))
 
-    def test_a_block_of_the_own_domain_is_refused(self):
+    def test_only_a_block_of_the_own_domain_is_refused(self):
         done = self.node.run("filter", "bad", "example.test", "--user", BOB, check=False)
         self.assertIn("would block all colleagues", done.stderr)
         self.assertNotIn("example.test", self.opinions(BOB))
+        import_accounts(self.node, ["mary.ann@example.test"])
+        self.decide("bad", "ann@example.test", "mary.ann@example.test")
+        self.assertEqual(self.opinions("mary.ann@example.test"), {"ann@example.test": "bad"})
 
     def test_a_block_follows_the_renames_of_a_colleague_and_of_the_domain(self):
         def expect_junk(sender, reader):
