@@ -102,7 +102,7 @@ constexpr StateRow kStateRows[] = {
     {.name = "calendar privacy", .records = {"collections-were-personal"}, .takeover = {kKept, kKept, Handled(kKept), kKept},
      .note = "If a person with calendars becomes a team, its members get none without a grant."},
     {.name = "rights held", .records = {"shared/"}, .lock = kSuspended, .rename = Handled(kFollows),
-     .removal = Handled(kDetached), .undelete = Handled(kRestored), .restore = Handled(kUnlessRevoked),
+     .removal = Handled(kDetached), .undelete = Handled(kRestored), .purge = Handled(kRemoved), .restore = Handled(kUnlessRevoked),
      .takeover = {kNames, kEnds, kKept, kKept}, .note = "Its teams, and the folders of others."},
     {.name = "rights given", .records = {"acl", "open-accounts/"}, .rename = Handled(kFollows), .removal = Handled(kDetached),
      .undelete = Handled(kRestored), .restore = Handled(kUnlessRevoked), .takeover = {kEnds, kNames, kNames, kKept},

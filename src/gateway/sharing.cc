@@ -6,6 +6,7 @@
 
 #include "gateway/account_records.h"
 #include "mail/address/address_domain.h"
+#include "mail/address/removed_address.h"
 #include "mail/shared_names.h"
 
 namespace gateway {
@@ -44,7 +45,8 @@ async::Task<base::Result<>> IntroduceOwner(Client* client, std::string owner, st
   if (user == owner) co_return base::Error(base::Errc::kInvalid, "the owner of a mailbox always has all rights");
   CO_RETURN_IF_ERROR(CheckMayShare(owner));
   const base::Result<store::Account> account = co_await client->FindAccount(user);
-  if (IsNotFound(account)) co_return base::Error(base::Errc::kNotFound, "there is no account " + user);
+  if (IsNotFound(account) || mail::IsRemovedAddress(user))
+    co_return base::Error(base::Errc::kNotFound, "there is no account " + user);
   if (!account.has_value()) co_return base::Error(account.error());
   co_return co_await UpdateRecord<SharingAccount>(client, account->id, std::move(owner),
                                                   [](std::optional<SharingAccount>& record) {
@@ -142,6 +144,12 @@ async::Task<base::Result<>> AdjustSubscriptions(Client* client, store::Account o
 }
 
 async::Task<base::Result<store::AccessList>> ReadAccessList(Client* client, store::AccountId owner) {
+  ASSIGN_OR_CO_RETURN(store::AccessList list, co_await ReadAccessListWithPlaceholders(client, owner));
+  std::erase_if(list.grants, [](const store::Grant& grant) { return mail::IsRemovedAddress(grant.user); });
+  co_return list;
+}
+
+async::Task<base::Result<store::AccessList>> ReadAccessListWithPlaceholders(Client* client, store::AccountId owner) {
   ASSIGN_OR_CO_RETURN(const auto list, co_await ReadRecord<store::AccessList>(client, owner));
   co_return list.value_or(store::AccessList());
 }

@@ -65,8 +65,10 @@ std::string PrefixOfShared(const std::string& owner, const store::AccessList& li
 // unsubscribes from the others. Errors: kNotFound (no such user).
 async::Task<base::Result<>> AdjustSubscriptions(Client* client, store::Account owner, std::string user,
                                                 std::vector<store::Mailbox> folders);
-// An account without one has an empty list.
+// Returns the grants that are in force. An account without an access list has an empty one.
 async::Task<base::Result<store::AccessList>> ReadAccessList(Client* client, store::AccountId owner);
+// Also returns the placeholders of removed users, which decide what must stay hidden.
+async::Task<base::Result<store::AccessList>> ReadAccessListWithPlaceholders(Client* client, store::AccountId owner);
 
 // Takes all rights on the owner's mailboxes away from the user.
 async::Task<base::Result<>> RevokeRights(Client* client, store::AccountId owner, std::string user);

@@ -59,7 +59,7 @@ async::Task<base::Result<EnsuredFolder>> EnsureFolder(gateway::Client* client, s
 async::Task<base::Result<std::optional<store::Mailbox>>> EnsureSubstituteFolder(gateway::Client* client,
                                                                                 store::AccountId account,
                                                                                 std::string name) {
-  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(client, account));
+  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessListWithPlaceholders(client, account));
   if (list.grants.empty()) co_return std::nullopt;
   ASSIGN_OR_CO_RETURN(const auto parents, co_await FindParentFolders(client, account, std::move(name)));
   const std::uint32_t parent = parents.empty() ? store::kAllMailboxes : parents.back().uid_validity;
@@ -76,7 +76,7 @@ async::Task<base::Result<std::optional<store::Mailbox>>> EnsureSubstituteFolder(
     // While a cluster has older nodes, the creation itself does not restrict the folder.
     CO_RETURN_IF_ERROR(
         co_await gateway::RestrictRecreated(client, account, ensured.created, gateway::MailboxPast::kNone));
-    ASSIGN_OR_CO_RETURN(const store::AccessList now, co_await gateway::ReadAccessList(client, account));
+    ASSIGN_OR_CO_RETURN(const store::AccessList now, co_await gateway::ReadAccessListWithPlaceholders(client, account));
     if (!ensured.created.empty() || now.MayStandInBelow(parent, ensured.mailbox.uid_validity))
       co_return ensured.mailbox;
   }

@@ -13,20 +13,8 @@ namespace {
 
 using store::AccessList;
 
-// Each folder with own grants may have had another name, or a subfolder that lacked those grants.
-base::Result<> KeepAllExclusions(std::optional<AccessList>& list) {
-  if (!list) return {};
-  std::set<std::uint32_t> folders;
-  for (const store::Grant& grant : list->grants) {
-    const bool is_on_folder =
-        grant.uid_validity != store::kAllMailboxes && grant.uid_validity != store::kDeletedMailboxes;
-    if (is_on_folder && !grant.IsOnCollection()) folders.insert(grant.uid_validity);
-  }
-  for (const std::uint32_t folder : folders) {
-    RETURN_IF_ERROR(list->KeepExclusions(store::kAllMailboxes, folder));
-    RETURN_IF_ERROR(list->KeepExclusions(folder, store::kAllMailboxes));
-  }
-  return {};
+base::Result<> KeepExclusionsOfRecord(std::optional<AccessList>& list) {
+  return list ? accounts::KeepAllExclusions(&*list) : base::Result<>();
 }
 
 base::Result<> KeepExclusionsOfPurged(std::optional<accounts::Tombstone>& purged) {
@@ -34,7 +22,7 @@ base::Result<> KeepExclusionsOfPurged(std::optional<accounts::Tombstone>& purged
   for (auto& [name, bytes] : purged->rights) {
     if (!name.starts_with(accounts::DetachedNameOf<AccessList>("/"))) continue;
     const store::AccountValue stored{.name = name, .bytes = bytes};
-    ASSIGN_OR_RETURN(const auto change, store::EditValue<AccessList>(name, stored, KeepAllExclusions));
+    ASSIGN_OR_RETURN(const auto change, store::EditValue<AccessList>(name, stored, KeepExclusionsOfRecord));
     if (change) bytes = change->bytes.value_or(bytes);
   }
   return {};
@@ -58,11 +46,12 @@ async::Task<base::Result<>> AssumeFormerFolderNames(const accounts::Site* site, 
                       co_await site->mail->ListValues(account, accounts::DetachedNameOf<AccessList>("/")));
   for (const store::AccountValue& value : detached.values) {
     const base::Result<> kept =
-        co_await store::UpdateValue<AccessList>(site->mail, account, value.name, KeepAllExclusions);
+        co_await store::UpdateValue<AccessList>(site->mail, account, value.name, KeepExclusionsOfRecord);
     // A full list does not fit at the undelete either, which then ends the user's rights.
     if (!kept && kept.error().code() != base::Errc::kLimit) co_return kept;
   }
-  const base::Result<> kept = co_await gateway::UpdateRecord<AccessList>(site->mail, account, {}, KeepAllExclusions);
+  const base::Result<> kept =
+      co_await gateway::UpdateRecord<AccessList>(site->mail, account, {}, KeepExclusionsOfRecord);
   if (kept || kept.error().code() != base::Errc::kLimit) co_return kept;
   ASSIGN_OR_CO_RETURN(const AccessList list, co_await gateway::ReadAccessList(site->mail, account));
   const std::set<std::string> users = accounts::FindExcludedUsers(list);

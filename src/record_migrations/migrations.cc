@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "accounts/lifecycle/placeholder_grants.h"
 #include "accounts/lifecycle/removal.h"
 #include "accounts/rights/open_subfolders.h"
 #include "record_migrations/address_uses.h"
@@ -42,6 +43,10 @@ constexpr std::array kMigrations{
               .is_after_restores = false},
     Migration{
         .name = "former-folder-names-of-purged", .of_site = AssumeFormerFolderNamesOfPurged, .cluster_version = 7},
+    Migration{.name = "placeholder-grants",
+              .of_account = accounts::AddPlaceholdersOfRemoved,
+              .cluster_version = accounts::kVersionWithPlaceholders,
+              .is_after_restores = false},
 };
 
 // Removed accounts are included, because they can be undeleted. They are read last, so that no removal hides an

@@ -8,6 +8,7 @@
 
 #include "accounts/audit_log.h"
 #include "accounts/lifecycle/detached.h"
+#include "accounts/lifecycle/removal.h"
 #include "accounts/lifecycle/tombstone.h"
 #include "accounts/login/app_passwords.h"
 #include "accounts/login/login_state.h"
@@ -228,6 +229,29 @@ TEST_F(Migrations, FoldersBelowAHiddenOneAreClosedUnlessGrantedAndTheOwnerIsTold
   const std::string text = node_.Do(mail_.ReadMessage(inbox.id, 1, 0, 10'000));
   EXPECT_TRUE(text.contains("\r\n\r\n  Private/Doctor\r\n  Private/Doctor/Results\r\n\r\n")) << text;
   node_.Run(notices.Stop());
+}
+
+TEST_F(Migrations, AReaderWhomTheReleaseHasRemovedGetsAPlaceholderThatGrantsNothing) {
+  const store::Account bob = node_.AddAccount("bob@example.test");
+  const std::string placeholder = accounts::RemovedAddressOf(bob.id);
+  node_.Do(mail_.CreateMailbox(id_, "Private/Meanwhile"));
+  const auto number_of = [this](const char* name) { return node_.Do(mail_.FindMailbox(id_, name)).uid_validity; };
+  const store::Rights reads = store::right::kLookup | store::right::kRead;
+  const store::AccessList held{
+      .grants = {{bob.address, store::kAllMailboxes, reads}, {bob.address, number_of("Private"), 0}}};
+  const std::string key = std::string(accounts::kHeldKey) + accounts::KeyOf(id_);
+  node_.Do(mail_.ChangeValues(bob.id, {accounts::PutDetached(key, held)}));
+  const accounts::Removal removal{.address = bob.address, .step = accounts::Removal::Step::kRemoved};
+  node_.Do(accounts::Commit(&site_, {accounts::PutRow(accounts::KeyOf(bob.id), removal),
+                                     accounts::PutRow(placeholder, store::Placement{bob.id})}));
+  node_.Do(mail_.RenameAccount(bob, placeholder));
+  node_.Do(MigrateSite(&site_));
+  const store::AccessList list = node_.Do(gateway::ReadAccessListWithPlaceholders(&mail_, id_));
+  EXPECT_EQ(list.RightsOf(placeholder, number_of("INBOX")), reads);
+  EXPECT_EQ(list.RightsOf(placeholder, number_of("Private/Meanwhile")), 0U);
+  EXPECT_FALSE(list.MayStandInBelow(store::kAllMailboxes, number_of("INBOX")));
+  EXPECT_TRUE(list.GrantsOn(number_of("INBOX")).empty());
+  EXPECT_TRUE(node_.Do(gateway::ReadAccessList(&mail_, id_)).grants.empty());
 }
 
 TEST_F(Migrations, ALockIsAProvidersOnlyIfNobodyElseHasTouchedTheAccountSince) {

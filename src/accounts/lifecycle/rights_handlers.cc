@@ -13,6 +13,7 @@
 #include "accounts/domains.h"
 #include "accounts/lifecycle/detached.h"
 #include "accounts/lifecycle/handlers.h"
+#include "accounts/lifecycle/placeholder_grants.h"
 #include "accounts/lifecycle/removal.h"
 #include "accounts/lifecycle/tombstone.h"
 #include "accounts/rights/anyone_rights.h"
@@ -20,7 +21,6 @@
 #include "accounts/rights/open_subfolders.h"
 #include "gateway/sharing.h"
 #include "mail/address/removed_address.h"
-#include "store/names.h"
 #include "store/sharing/access_list.h"
 #include "store/sharing/user_view.h"
 
@@ -139,7 +139,6 @@ Task<Result<>> RenameGroupMember(const Site* site, const AccountChange* change) 
 // Those to anyone are remembered by the account's own id.
 
 constexpr std::string_view kOwnGroupsKey = "own";
-constexpr std::string_view kNewestFolderKey = "/newest/";
 
 store::ValueChange PutDetachedGrants(std::string_view side, store::AccountId other, const AccessList& grants) {
   return PutDetached(std::string(side) + KeyOf(other), grants);
@@ -155,45 +154,15 @@ AccessList PersonalGrants(const Site* site, store::AccountId owner, AccessList l
   return list;
 }
 
-// Whether one user's grants hide a folder. Without rights on all folders, the lack of its parent's grant does so too.
-bool HidesAFolder(const AccessList& grants, const std::vector<store::Mailbox>& folders) {
-  if (!FindExcludedUsers(grants).empty()) return true;
-  const auto has_grant = [&grants](const store::Mailbox& one) { return grants.HasOwnGrants(one.uid_validity); };
-  if (grants.HasOwnGrants(store::kAllMailboxes)) return false;
-  std::set<std::string_view> granted;
-  for (const store::Mailbox& folder : folders) {
-    if (folder.exists && has_grant(folder)) granted.insert(folder.name);
-  }
-  const auto is_granted = [&granted](std::string_view name) { return granted.contains(name); };
-  return std::ranges::any_of(folders, [&](const store::Mailbox& folder) {
-    return folder.exists && !has_grant(folder) && std::ranges::any_of(store::ParentNames(folder.name), is_granted);
-  });
-}
-
-// Returns the values that a removed user keeps of the grants on the owner's folders. If those hide a folder, one value
-// has the number of the newest folder, for HideNewFolders(). An import can lower a UIDVALIDITY, but no number.
-Task<Result<std::vector<store::ValueChange>>> PlanHeldGrants(const Site* site, store::AccountId owner,
-                                                             const AccessList* grants) {
-  std::vector<store::ValueChange> values{PutDetachedGrants(kHeldKey, owner, *grants)};
-  ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await site->mail->ListMailboxes(owner));
-  if (!HidesAFolder(*grants, folders)) co_return values;
-  store::Grant newest{.user = {}, .uid_validity = 0, .rights = 0};
-  for (const store::Mailbox& folder : folders)
-    newest.uid_validity = std::max(newest.uid_validity, store::NumberOf(folder.id));
-  values.insert(values.begin(), PutDetachedGrants(kNewestFolderKey, owner, AccessList{.grants = {newest}}));
-  co_return values;
-}
-
 Task<Result<>> DetachHeldRights(const Site* site, AccountChange* change) {
   const store::Account& user = change->account;
   ASSIGN_OR_CO_RETURN(const auto owners, co_await gateway::ListSharingAccounts(site->mail, user.id));
   for (const store::Account& owner : owners) {
     ASSIGN_OR_CO_RETURN(AccessList list, co_await gateway::ReadAccessList(site->mail, owner.id));
-    if (const AccessList held = PersonalGrants(site, owner.id, std::move(list), user.address); !held.grants.empty()) {
-      ASSIGN_OR_CO_RETURN(std::vector<store::ValueChange> values, co_await PlanHeldGrants(site, owner.id, &held));
-      CO_RETURN_IF_ERROR(co_await KeepForUndelete(site, change, std::move(values)));
-    }
-    CO_RETURN_IF_ERROR(co_await gateway::RevokeRights(site->mail, owner.id, user.address));
+    if (const AccessList held = PersonalGrants(site, owner.id, std::move(list), user.address); !held.grants.empty())
+      CO_RETURN_IF_ERROR(co_await KeepForUndelete(site, change, {PutDetachedGrants(kHeldKey, owner.id, held)}));
+    CO_RETURN_IF_ERROR(co_await (change->is_undoable ? ReplaceByPlaceholder(site, owner.id, user)
+                                                     : gateway::RevokeRights(site->mail, owner.id, user.address)));
   }
   co_return Result<>();
 }
@@ -215,21 +184,33 @@ Task<Result<>> DetachGivenRights(const Site* site, AccountChange* change) {
   co_await ForgetOpenAccount(site, owner, std::string(DomainOf(change->account.address)));
   if (!change->is_undoable) co_return Result<>();
   co_return co_await gateway::UpdateRecord<AccessList>(site->mail, owner, {}, [](std::optional<AccessList>& stored) {
-    if (stored) stored->grants.clear();
+    if (stored)
+      std::erase_if(stored->grants, [](const store::Grant& one) { return !mail::IsRemovedAddress(one.user); });
     return Result<>();
   });
 }
 
-// `folders` are hidden from the user if they lie below one that is.
+Result<> PutGrantsOfUser(const std::string& user, const AccessList& detached, AccessList* list) {
+  for (const store::Grant& grant : detached.grants)
+    RETURN_IF_ERROR(list->Put({user, grant.uid_validity, grant.rights}));
+  return {};
+}
+
 Task<Result<>> StoreGrantsOfUser(gateway::Client* mail, store::AccountId owner, std::string user,
-                                 const AccessList* detached, std::vector<store::Mailbox> folders = {}) {
-  const auto add = [&](std::optional<AccessList>& list) -> Result<> {
+                                 const AccessList* detached) {
+  co_return co_await gateway::UpdateRecord<AccessList>(mail, owner, {}, [&](std::optional<AccessList>& list) {
     if (!list) list.emplace();
-    for (const store::Grant& grant : detached->grants)
-      RETURN_IF_ERROR(list->Put({user, grant.uid_validity, grant.rights}));
-    return HideSubfolders(folders, user, &*list);
-  };
-  co_return co_await gateway::UpdateRecord<AccessList>(mail, owner, {}, add);
+    return PutGrantsOfUser(user, *detached, &*list);
+  });
+}
+
+// Puts the grants of a user who is back in the place of the placeholder. Without one, the owner's new `folders` have
+// inherited nothing.
+Result<> PutGrantsOfReturnedUser(const store::Account& user, const AccessList& detached,
+                                 const std::vector<store::Mailbox>& folders, AccessList* list) {
+  ASSIGN_OR_RETURN(const AccessList grants, TakePlaceholder(user.id, detached, list));
+  RETURN_IF_ERROR(PutGrantsOfUser(user.address, grants, list));
+  return HideSubfolders(folders, user.address, list);
 }
 
 Task<Result<>> ReturnGrantsToAnyone(const Site* site, AccountChange* change, const AccessList* detached) {
@@ -245,70 +226,93 @@ Task<Result<>> ReturnGrantsToAnyone(const Site* site, AccountChange* change, con
   co_return Result<>();
 }
 
-// If the user was away, the owner may have created folders meanwhile, which could not inherit the detached grants.
-Task<Result<>> GrantAgain(const Site* site, store::Account owner, std::string user, const AccessList* detached,
+Task<Result<>> GrantAgain(const Site* site, store::Account owner, store::Account user, const AccessList* detached,
                           bool was_user_away) {
   gateway::Client* const mail = site->mail;
-  CO_RETURN_IF_ERROR(co_await gateway::IntroduceOwner(mail, owner.address, user));
+  CO_RETURN_IF_ERROR(co_await gateway::IntroduceOwner(mail, owner.address, user.address));
   ASSIGN_OR_CO_RETURN(std::vector<store::Mailbox> folders, co_await mail->ListMailboxes(owner.id));
-  std::vector<store::Mailbox> checked = was_user_away ? folders : std::vector<store::Mailbox>();
-  Result<> stored = co_await StoreGrantsOfUser(mail, owner.id, user, detached, std::move(checked));
+  const auto put = [&](std::optional<AccessList>& list) {
+    if (!list) list.emplace();
+    return was_user_away ? PutGrantsOfReturnedUser(user, *detached, folders, &*list)
+                         : PutGrantsOfUser(user.address, *detached, &*list);
+  };
+  Result<> stored = co_await gateway::UpdateRecord<AccessList>(mail, owner.id, {}, put);
   // Rights from a group or as anyone would come back without their exceptions.
   if (!stored && stored.error().code() == base::Errc::kLimit && !FindExcludedUsers(*detached).empty()) {
     std::vector<store::ValueChange> waiting_groups{{.name = DetachedNameOf<GroupRights>(kOwnGroupsKey)}};
     CO_RETURN_IF_ERROR(co_await mail->ChangeValues(owner.id, std::move(waiting_groups)));
-    stored = co_await EndSharingOfAllFolders(site, owner.id, {user});
+    CO_RETURN_IF_ERROR(co_await EndSharingOfAllFolders(site, owner.id, {user.address}));
+    stored = co_await gateway::RevokeRights(mail, owner.id, RemovedAddressOf(user.id));
   }
   CO_RETURN_IF_ERROR(stored);
-  co_return co_await gateway::AdjustSubscriptions(mail, std::move(owner), std::move(user), std::move(folders));
+  co_return co_await gateway::AdjustSubscriptions(mail, std::move(owner), std::move(user.address), std::move(folders));
+}
+
+// The user is back, and the grants wait for the undelete of the owner.
+Task<Result<>> LeaveWithRemovedOwner(const Site* site, const AccountChange* change, store::AccountId owner,
+                                     const AccessList* detached) {
+  gateway::Client* const mail = site->mail;
+  const store::Account& user = change->account;
+  ASSIGN_OR_CO_RETURN(AccessList list, co_await gateway::ReadAccessListWithPlaceholders(mail, owner));
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await mail->ListMailboxes(owner));
+  // What does not fit is closed by the owner's undelete.
+  if (!PutGrantsOfReturnedUser(user, *detached, folders, &list)) {
+    list = *detached;
+  } else {
+    std::erase_if(list.grants, [&user](const store::Grant& grant) { return grant.user != user.address; });
+  }
+  CO_RETURN_IF_ERROR(co_await mail->ChangeValues(owner, {PutDetachedGrants(kGivenKey, user.id, list)}));
+  // A repeated undelete would find no placeholder, and replace these grants by the older ones.
+  if (!change->purged)
+    CO_RETURN_IF_ERROR(co_await mail->ChangeValues(user.id, {PutDetachedGrants(kHeldKey, owner, list)}));
+  co_return co_await gateway::RevokeRights(mail, owner, RemovedAddressOf(user.id));
+}
+
+// The owner is back, and the grants wait for the undelete of the user.
+Task<Result<>> LeaveWithRemovedUser(const Site* site, const AccountChange* change, store::AccountId user,
+                                    const AccessList* detached) {
+  const store::AccountId owner = change->account.id;
+  CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(user, {PutDetachedGrants(kHeldKey, owner, *detached)}));
+  ASSIGN_OR_CO_RETURN(const auto groups, co_await ListDetached<GroupRights>(site, change));
+  co_return co_await AddPlaceholder(site, owner, user, *detached, /*may_be_in_group=*/!groups.empty());
 }
 
 Task<Result<>> ReturnGrants(const Site* site, bool is_held, const AccountChange* change, store::Account other,
                             const AccessList* grants) {
   const store::Account& account = change->account;
-  if (!mail::IsRemovedAddress(other.address)) {
-    co_return co_await GrantAgain(site, is_held ? other : account, is_held ? account.address : other.address, grants,
-                                  is_held);
-  }
-  // The other account is removed too, so the grants wait for its undelete.
-  if (!is_held) {
-    ASSIGN_OR_CO_RETURN(std::vector<store::ValueChange> values, co_await PlanHeldGrants(site, account.id, grants));
-    CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(other.id, std::move(values)));
-    co_return Result<>();
-  }
-  // The owner may have created folders between the two removals.
-  AccessList waiting = *grants;
-  for (store::Grant& grant : waiting.grants) grant.user = account.address;
-  ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await site->mail->ListMailboxes(other.id));
-  // What does not fit is closed by the owner's undelete.
-  if (!HideSubfolders(folders, account.address, &waiting)) waiting = *grants;
-  CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(other.id, {PutDetachedGrants(kGivenKey, account.id, waiting)}));
-  co_return Result<>();
+  if (!mail::IsRemovedAddress(other.address))
+    return GrantAgain(site, is_held ? other : account, is_held ? account : other, grants, is_held);
+  return is_held ? LeaveWithRemovedOwner(site, change, other.id, grants)
+                 : LeaveWithRemovedUser(site, change, other.id, grants);
 }
 
-// While its grants were detached, the owner's access list could not note what to hide from the account. So if a folder
-// was hidden from it, any folder may have been renamed or deleted, and any new one may have that folder's mail.
-Task<Result<AccessList>> HideNewFolders(const Site* site, AccountChange* change, store::Account owner,
-                                        AccessList grants) {
-  ASSIGN_OR_CO_RETURN(const auto marks, co_await ListDetached<AccessList>(site, change, std::string(kNewestFolderKey)));
-  const auto mark = std::ranges::find(marks, KeyOf(owner.id), &std::pair<std::string, AccessList>::first);
-  // A removal by an earlier release has left no mark.
-  const bool has_mark = mark != marks.end() && !mark->second.grants.empty();
-  if (!has_mark && FindExcludedUsers(grants).empty()) co_return grants;
-  const std::uint32_t newest = has_mark ? mark->second.grants.front().uid_validity : UINT32_MAX;
-  std::erase_if(grants.grants, [](const store::Grant& one) { return one.uid_validity == store::kDeletedMailboxes; });
-  grants.grants.push_back({.user = {}, .uid_validity = store::kDeletedMailboxes, .rights = 0});
+// Returns grants that hide each folder of the owner, or none if only personal grants can open a folder.
+Task<Result<AccessList>> PlanHidingFromGroups(const Site* site, store::Account owner) {
+  ASSIGN_OR_CO_RETURN(const AccessList list, co_await gateway::ReadAccessList(site->mail, owner.id));
+  if (!mail::IsRemovedAddress(owner.address) && !site->mail->site_table().Find(GroupRights::kName, KeyOf(owner.id)) &&
+      !list.HasGrantToAnyone())
+    co_return AccessList();
+  AccessList hidden{.grants = {{.user = {}, .uid_validity = store::kDeletedMailboxes, .rights = 0}}};
   ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await site->mail->ListMailboxes(owner.id));
-  const std::size_t count_before = grants.grants.size();
   for (const store::Mailbox& folder : folders) {
-    // One grant too many is enough for GrantAgain() to end the sharing.
-    if (folder.exists && store::NumberOf(folder.id) > newest && grants.grants.size() <= AccessList::kGrantsMax)
-      grants.grants.push_back({.user = {}, .uid_validity = folder.uid_validity, .rights = 0});
+    if (folder.exists) hidden.grants.push_back({.user = {}, .uid_validity = folder.uid_validity, .rights = 0});
   }
-  if (grants.grants.size() > count_before) {
-    change->Warn("the folders that " + OwnAddressOf(site->mail->site_table(), owner) +
-                 " has got meanwhile are hidden from it; `posthorn acl grant` with --folder opens each");
-  }
+  co_return hidden;
+}
+
+// A purged user has no placeholder, so mail that was to be hidden from that user may be in any folder now. Returns the
+// grants that a restore gives back: if they had not opened all folders, they open none.
+Task<Result<AccessList>> LimitGrantsOfPurgedUser(const Site* site, AccountChange* change, store::Account owner,
+                                                 AccessList grants) {
+  if (KeepAllExclusions(&grants) && FindExcludedUsers(grants).empty()) co_return grants;
+  std::erase_if(grants.grants, [](const store::Grant& one) {
+    return !one.IsOnCollection() && (!IsOnSingleFolder(one) || store::HasAll(one.rights, store::right::kRead));
+  });
+  ASSIGN_OR_CO_RETURN(const AccessList hidden, co_await PlanHidingFromGroups(site, owner));
+  grants.grants.insert(grants.grants.end(), hidden.grants.begin(), hidden.grants.end());
+  change->Warn("it has no rights on the folders of " + OwnAddressOf(site->mail->site_table(), owner) +
+               " any more, because they may have got mail that was to be hidden from it; `posthorn acl grant` with "
+               "--folder opens each");
   co_return grants;
 }
 
@@ -323,16 +327,9 @@ Task<Result<>> HideFoldersOfPurgedOwner(const Site* site, AccountChange* change,
   const Result<store::Account> owner = co_await site->mail->FindAccount(LatestIdOf(table, purged));
   if (IsNotFound(owner)) co_return Result<>();
   CO_RETURN_IF_ERROR(owner);
-  ASSIGN_OR_CO_RETURN(const AccessList list, co_await gateway::ReadAccessList(site->mail, owner->id));
-  if (!mail::IsRemovedAddress(owner->address) && !table.Find(GroupRights::kName, KeyOf(owner->id)) &&
-      !list.HasGrantToAnyone())
-    co_return Result<>();
   // The restore has given the folders other UIDVALIDITYs, so any of them may be the restricted one.
-  AccessList hidden{.grants = {{.user = {}, .uid_validity = store::kDeletedMailboxes, .rights = 0}}};
-  ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await site->mail->ListMailboxes(owner->id));
-  for (const store::Mailbox& folder : folders) {
-    if (folder.exists) hidden.grants.push_back({.user = {}, .uid_validity = folder.uid_validity, .rights = 0});
-  }
+  ASSIGN_OR_CO_RETURN(const AccessList hidden, co_await PlanHidingFromGroups(site, *owner));
+  if (hidden.grants.empty()) co_return Result<>();
   change->Warn("the folders of " + OwnAddressOf(table, *owner) +
                " are hidden from it, because that account was restored meanwhile; `posthorn acl grant` with --folder "
                "opens each");
@@ -348,11 +345,8 @@ Task<Result<>> HideFoldersFromPurgedUser(const Site* site, AccountChange* change
   const store::SiteTable& table = site->mail->site_table();
   const store::AccountId id = LatestIdOf(table, purged);
   const Result<store::Account> user = co_await site->mail->FindAccount(id);
-  if (IsNotFound(user)) {
-    ASSIGN_OR_CO_RETURN(const auto values, co_await PlanHeldGrants(site, change->account.id, &hidden));
-    for (const store::ValueChange& value : values) CO_RETURN_IF_ERROR(co_await AddRightToTombstone(site, id, value));
-    co_return Result<>();
-  }
+  if (IsNotFound(user))
+    co_return co_await AddRightToTombstone(site, id, PutDetachedGrants(kHeldKey, change->account.id, hidden));
   CO_RETURN_IF_ERROR(user);
   change->Warn("the folders on which " + OwnAddressOf(table, *user) +
                " had own rights are hidden from that account, because it was restored meanwhile");
@@ -362,8 +356,7 @@ Task<Result<>> HideFoldersFromPurgedUser(const Site* site, AccountChange* change
 AccessList HidingSingleFolders(const AccessList& grants) {
   AccessList hidden;
   for (const store::Grant& grant : grants.grants) {
-    if (grant.uid_validity != store::kAllMailboxes && !grant.IsOnCollection())
-      hidden.grants.push_back({.user = {}, .uid_validity = grant.uid_validity, .rights = 0});
+    if (IsOnSingleFolder(grant)) hidden.grants.push_back({.user = {}, .uid_validity = grant.uid_validity, .rights = 0});
   }
   return hidden;
 }
@@ -382,7 +375,7 @@ Task<Result<>> ReturnRights(const Site* site, std::string_view side, AccountChan
     if (!IsNotFound(other)) {
       CO_RETURN_IF_ERROR(other);
       Result<AccessList> returned = grants;
-      if (is_held) returned = co_await HideNewFolders(site, change, *other, grants);
+      if (is_held && change->purged) returned = co_await LimitGrantsOfPurgedUser(site, change, *other, grants);
       CO_RETURN_IF_ERROR(returned);
       CO_RETURN_IF_ERROR(co_await ReturnGrants(site, is_held, change, *other, &*returned));
       continue;
@@ -445,6 +438,7 @@ void AddRightsHandlers(const Site* site) {
   AccountEvents* const events = site->events;
   events->On("rights held", Event::kRename, std::bind_front(RenameHeldRights, site));
   events->On("rights held", Event::kRemoval, std::bind_front(DetachHeldRights, site));
+  events->On("rights held", Event::kPurge, std::bind_front(DropPlaceholders, site));
   events->On("rights given", Event::kRename, std::bind_front(RenameGivenRights, site));
   events->On("rights given", Event::kRemoval, std::bind_front(DetachGivenRights, site));
   events->On("group rights", Event::kRename, std::bind_front(RenameGroupMember, site));

@@ -89,11 +89,27 @@ Result<> HideSubfolders(const std::vector<store::Mailbox>& mailboxes, std::strin
   return base::Error(base::Errc::kLimit, "the access list has no room to hide the subfolders of hidden folders");
 }
 
+bool IsOnSingleFolder(const store::Grant& grant) {
+  return grant.uid_validity != store::kAllMailboxes && !grant.IsOnCollection();
+}
+
+// Each folder with own grants may have had another name, or a subfolder that lacked those grants.
+Result<> KeepAllExclusions(AccessList* list) {
+  std::set<std::uint32_t> folders;
+  for (const store::Grant& grant : list->grants) {
+    if (IsOnSingleFolder(grant) && grant.uid_validity != store::kDeletedMailboxes) folders.insert(grant.uid_validity);
+  }
+  for (const std::uint32_t folder : folders) {
+    RETURN_IF_ERROR(list->KeepExclusions(store::kAllMailboxes, folder));
+    RETURN_IF_ERROR(list->KeepExclusions(folder, store::kAllMailboxes));
+  }
+  return {};
+}
+
 std::set<std::string> FindExcludedUsers(const AccessList& list) {
   std::set<std::string> users;
   for (const store::Grant& grant : list.grants) {
-    const bool is_on_folder = grant.uid_validity != store::kAllMailboxes && !grant.IsOnCollection();
-    if (is_on_folder && !store::HasAll(grant.rights, store::right::kRead)) users.insert(grant.user);
+    if (IsOnSingleFolder(grant) && !store::HasAll(grant.rights, store::right::kRead)) users.insert(grant.user);
   }
   return users;
 }

@@ -15,6 +15,13 @@ namespace accounts {
 base::Result<> HideSubfolders(const std::vector<store::Mailbox>& mailboxes, std::string_view user,
                               store::AccessList* list);
 
+// Whether the grant is for one folder with mail, or for the deleted ones.
+bool IsOnSingleFolder(const store::Grant& grant);
+
+// For a list that could not note which hidden folders have left their names: assumes that each has. See
+// store::AccessList::KeepExclusions(). Errors: kLimit.
+base::Result<> KeepAllExclusions(store::AccessList* list);
+
 // Returns the users who have a grant that keeps them from reading a folder.
 std::set<std::string> FindExcludedUsers(const store::AccessList& list);
 

@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 
+#include "mail/address/removed_address.h"
 #include "store/sharing/revocation.h"
 
 namespace store {
@@ -80,7 +81,8 @@ std::vector<Grant> AccessList::GrantsOn(std::uint32_t uid_validity) const {
   }
   std::vector<Grant> effective;
   for (const auto& [user, granted] : rights) {
-    if (granted != 0) effective.push_back({std::string(user), uid_validity, granted});
+    // A removed address is the placeholder of a user who may be undeleted.
+    if (granted != 0 && !mail::IsRemovedAddress(user)) effective.push_back({std::string(user), uid_validity, granted});
   }
   return effective;
 }

@@ -3,6 +3,7 @@
 A folder inherits by every way in, and no answer to Bob depends on what is hidden.
 """
 
+import itertools
 import json
 import os
 import re
@@ -200,22 +201,79 @@ class WaysIn(HiddenCase):
         self.assertEqual((self.rights("Private/Meanwhile"), self.rights("INBOX")), ({}, {BOB: WRITE}))
         self.assertEqual(self.subjects(), [], "a mail would tell him the name")
 
-    def test_what_left_a_hidden_folder_while_its_readers_were_away_is_hidden_when_they_are_back(self):
-        """Bob is undeleted. Carol, who only reads Team, is purged and restored."""
+    def test_what_left_a_hidden_folder_while_its_readers_were_removed_is_hidden_when_they_are_back(self):
         self.alice.do("CREATE Team/Secret")
         self.node.run("acl", "revoke", ALICE, CAROL, "--folder", "Team/Secret")
-        backup = os.path.join(self.node.folder, "backup")
-        self.node.run("backup", backup)
-        self.node.run("user", "remove", "--yes", BOB)
-        self.node.run("user", "remove", "--yes", "--purge", CAROL)
-        for command in ("CREATE Private/Sub", "RENAME Private/Sub Moved", "RENAME Private People", "DELETE Team/Secret"):
+        for user in (BOB, CAROL):
+            self.node.run("user", "remove", "--yes", user)
+        for command in ("CREATE Private/Sub", "RENAME Private/Sub Moved", "RENAME Private People", "DELETE Team/Secret",
+                        "CREATE Open", "CREATE Team/Open"):
             self.alice.do(command)
         self.by_sieve("Private")
-        self.node.run("user", "undelete", BOB)
-        self.node.run("restore", backup, "--account", CAROL)
+        for user in (BOB, CAROL):
+            self.node.run("user", "undelete", user)
         self.by_sieve("Team/Secret")
         self.assertEqual([self.rights(name) for name in ("Private", "Moved", "People", "Team/Secret")], [{}] * 4)
-        self.assertEqual((self.rights("INBOX"), self.rights("Team")), ({BOB: WRITE}, {BOB: WRITE, CAROL: "lrs"}))
+        self.assertEqual([self.rights(name) for name in ("INBOX", "Open")], [{BOB: WRITE}] * 2)
+        self.assertEqual([self.rights(name) for name in ("Team", "Team/Open")], [{BOB: WRITE, CAROL: "lrs"}] * 2)
+
+    def file_into_missing(self, subject):
+        self.put('fileinto "Private/Missing";')
+        self.send(subject)
+        self.settle()
+
+    def test_mail_for_a_missing_folder_avoids_the_inbox_until_its_removed_reader_is_purged(self):
+        self.node.run("user", "remove", "--yes", BOB)
+        self.node.run("user", "add", BOB, "--password-stdin", stdin="posthorn\n")
+        self.file_into_missing("while removed")
+        self.assertEqual((self.subjects(), self.subjects("Private")), ([], ["while removed"]))
+        self.assertEqual(self.rights("INBOX"), {})
+        self.assertEqual([row["user"] for row in self.node.call("acl.list", address=ALICE)["grants"]], [CAROL])
+
+        robert = "robert@example.test"
+        self.node.run("user", "undelete", BOB, "--to", robert)
+        self.assertEqual((self.rights("INBOX"), self.rights("Private")), ({robert: WRITE}, {}))
+        self.node.run("user", "remove", "--yes", robert)
+        self.node.run("user", "purge", robert, "--yes")
+        self.file_into_missing("after the purge")
+        self.assertIn("after the purge", self.subjects())
+
+    def test_such_mail_avoids_the_inbox_of_an_owner_who_is_back_before_a_member_of_her_group(self):
+        self.node.run("acl", "revoke", ALICE, BOB)
+        self.share_with_carol_as_a_member()
+        self.node.run("acl", "revoke", ALICE, CAROL, "--folder", "Private")
+        for first, second in ((CAROL, ALICE), (ALICE, CAROL)):
+            with self.subTest(removed_first=first):
+                for user in (first, second):
+                    self.node.run("user", "remove", "--yes", user)
+                self.node.run("user", "undelete", ALICE)
+                self.file_into_missing(first)
+                self.assertEqual((self.subjects(), first in self.subjects("Private")), ([], True))
+                self.node.run("user", "undelete", CAROL)
+                self.alice = self.enterContext(RawImap(self.node.ports["imap"], ALICE, "posthorn"))
+                wait_until(lambda: CAROL in self.rights("INBOX"), "the rights of the group")
+                self.assertEqual((self.rights("INBOX"), self.rights("Private")), ({CAROL: "lrs"}, {}))
+
+    def test_a_purged_reader_from_whom_something_was_hidden_is_restored_without_rights(self):
+        """Carol reads as a member. Nothing was hidden from Dave."""
+        dave = "dave@example.test"
+        self.node.run("user", "add", dave, "--password-stdin", stdin="posthorn\n")
+        self.node.run("acl", "grant", ALICE, dave, "--rights", "read")
+        self.node.run("list", "add", STAFF, CAROL, dave)
+        self.node.run("acl", "grant", ALICE, STAFF, "--group", "--rights", "read")
+        self.node.run("acl", "revoke", ALICE, CAROL, "--folder", "Private")
+        backup = os.path.join(self.node.folder, "backup")
+        self.node.run("backup", backup)
+        for user in (BOB, CAROL, dave):
+            self.node.run("user", "remove", "--yes", "--purge", user)
+        self.file_into_missing("while purged")
+        self.assertIn("while purged", self.subjects())
+        for user in (BOB, CAROL, dave):
+            done = self.node.run("restore", backup, "--account", user)
+            self.assertEqual("has no rights on the folders" in done.stdout + done.stderr, user != dave)
+        self.alice.do("CREATE Later")
+        wait_until(lambda: CAROL in self.rights("Later"), "the rights of the group")
+        self.assertEqual([self.rights(name) for name in ("INBOX", "Private")], [{dave: "lrs"}] * 2)
 
     def test_such_a_folder_is_hidden_from_one_whose_rights_come_back_by_a_group(self):
         self.node.run("list", "add", STAFF, CAROL)
@@ -273,10 +331,9 @@ class WaysIn(HiddenCase):
 
     def test_a_reader_whose_exceptions_do_not_fit_comes_back_without_rights(self):
         self.share_with_carol_as_a_member()
-        self.alice.do("CREATE Diary")
+        self.create_more_folders_than_grants_fit("Diary", users=1)
         self.alice.do(f'SETACL Diary {CAROL} ""')
         self.node.run("user", "remove", "--yes", CAROL)
-        self.create_more_folders_than_grants_fit("Diary", users=1)
         self.node.run("user", "undelete", CAROL)
         self.assertEqual(self.rights("Diary/0/a"), {BOB: WRITE})
         self.assertNotIn("groups", self.node.call("acl.list", address=ALICE))
@@ -297,6 +354,25 @@ class WaysIn(HiddenCase):
         self.send("secret")
         self.settle()
         self.assertEqual((self.subjects(), self.subjects("Private")), ([], ["secret"]))
+
+    def test_status_warns_while_mail_waits_at_the_limit_of_folders(self):
+        def warnings():
+            return [row["text"] for row in self.node.call("status")["warnings"] if row["key"] == "account"]
+
+        self.alice.do("DELETE Private")
+        for depth in (50, 1):
+            for number in itertools.count():
+                self.alice.send(f"tag CREATE {depth}-{number}{'/a' * (depth - 1)}\r\n".encode())
+                if b"tag OK" not in self.alice.read_through(b"tag "):
+                    break
+        self.put('fileinto "Private";')
+        self.send("secret")
+        wait_until(warnings, "the warning")
+        self.assertRegex(warnings()[0], f"mail for {ALICE} is deferred: .* at most 10000 folders")
+        self.alice.do("DELETE Team")
+        self.alice.do("DELETE 50-0" + "/a" * 49)
+        wait_until(lambda: self.node.run("queue", "flush") and not warnings(), "the end of the warning")
+        self.assertEqual(self.subjects("Unfiled"), ["secret"])
 
     def test_the_undelete_of_the_owner_closes_what_the_upgrade_could_not(self):
         self.alice.do("CREATE Diary/2026")

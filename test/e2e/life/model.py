@@ -279,8 +279,6 @@ class Model:
 
     def undelete(self, removal):
         """A grant whose other side is removed too waits for that."""
-        # Such a reader also loses the folders that were created meanwhile or that rules create later. The model has no such list.
-        require(not any(grant.hidden for grant in removal.held.values()))
         account = self.accounts[removal.account.id] = self.removals.pop(removal.account.id).account
         self.left.discard(account.id)
         for reader in account.grants.keys() - self.accounts.keys():

@@ -12,6 +12,7 @@
 #include "accounts/role.h"
 #include "app/cli/pages.h"
 #include "gateway/sharing.h"
+#include "mail/address/removed_address.h"
 #include "store/account_record.h"
 #include "store/sharing/access_list.h"
 
@@ -40,7 +41,8 @@ class LostState {
     const auto list = store::DecodeValue<store::AccessList>(value);
     if (!list) return;
     for (const store::Grant& grant : list->record.grants) {
-      if (grant.rights != 0 && !IsInForce("given", grant.user)) grantees_.insert(grant.user);
+      if (grant.rights != 0 && !mail::IsRemovedAddress(grant.user) && !IsInForce("given", grant.user))
+        grantees_.insert(grant.user);
     }
   }
 
