@@ -452,18 +452,15 @@ TEST_F(CommandsTest, TheReasonOfAHoldIsShownCountedAndSelected) {
   EXPECT_EQ(queue_->CountHeld(queue::Hold::kFilter), 0u);
 }
 
-TEST_F(CommandsTest, ARemovalKeepsAnArchivesCopyUnlessItIsToldOtherwise) {
+TEST_F(CommandsTest, ARemovalKeepsAnArchivesCopy) {
   const std::string id = Enqueue({"a@x.test", "vault@x.test"});
   Enqueue({"a@x.test", "vault@x.test"}, mail::Class::kHeld);
   const json::object removed = Do({{"command", "queue.remove"}, {"recipient", "a@x.test"}});
   EXPECT_EQ(removed.at("changed"), 2);
   EXPECT_EQ(removed.at("kept_for_archive"), 2);
   EXPECT_EQ(Do({{"command", "queue.remove"}, {"all", true}, {"whole_mail", true}}).at("changed"), 0);
-  EXPECT_THAT(Fail({{"command", "queue.remove"}, {"id", id}}), testing::HasSubstr("--archive-copies"));
+  EXPECT_THAT(Fail({{"command", "queue.remove"}, {"id", id}}), testing::HasSubstr("never removed"));
   EXPECT_EQ(queue_->Status().recipients_waiting, 2u);
-  Do({{"command", "queue.remove"}, {"id", id}, {"archive_copies", true}});
-  EXPECT_EQ(Do({{"command", "queue.remove"}, {"all", true}, {"archive_copies", true}}).at("changed"), 1);
-  EXPECT_EQ(queue_->Status().mails, 0u);
 }
 
 TEST_F(CommandsTest, ManyMailsAreChangedInStepsAndCounted) {

@@ -108,8 +108,6 @@ Task<Result<>> QueueHost::Change(QueueId id, QueueChange change, std::string by)
       return queue_->Release(id);
     case QueueChange::kRequeue:
       return queue_->Requeue(id);
-    case QueueChange::kRemoveWhole:
-      return queue_->RemoveWhole(id, std::move(by));
     case QueueChange::kRemove:
       break;
   }

@@ -14,7 +14,7 @@
 namespace gateway {
 
 // What an operator does to a queued mail, as the calls of these names in queue::MailQueue.
-enum class QueueChange : std::uint8_t { kHold, kRelease, kRequeue, kRemove, kRemoveWhole };
+enum class QueueChange : std::uint8_t { kHold, kRelease, kRequeue, kRemove };
 // The same for what happens to a mail in quarantine.
 enum class QuarantineChange : std::uint8_t { kRelease, kDrop, kReclass };
 

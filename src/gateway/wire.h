@@ -195,7 +195,7 @@ struct Share {
 };
 
 constexpr auto LastOf(QueueChange /*any*/) {
-  return QueueChange::kRemoveWhole;
+  return QueueChange::kRemove;
 }
 constexpr auto LastOf(QuarantineChange /*any*/) {
   return QuarantineChange::kReclass;

@@ -347,10 +347,8 @@ class MailQueue final : public replog::StateMachine {
   // class stays as it is.
   async::Task<base::Result<>> Judge(QueueId id, mail::Class cls, std::string fields);
   // An operator's decision, logged. `by` says whose: "uid 1000". The archives' copies are kept as by Drop(). Errors:
-  // also kDenied (only they are left).
+  // also kDenied (only they are left, and the mail's bytes are not lost).
   async::Task<base::Result<>> Remove(QueueId id, std::string by = {});
-  // The same with the archives' copies. No other call ends one that is not delivered.
-  async::Task<base::Result<>> RemoveWhole(QueueId id, std::string by = {});
   // Gives these copies of an archive, at least one, to another. Those that wait or have failed are due at once.
   async::Task<base::Result<>> ReplaceArchive(QueueId id, std::vector<std::uint32_t> copies, std::string archive);
   // Those of these recipients, at least one, that are still held when it is done get the mail no more, except the

@@ -1,5 +1,5 @@
-// What is done for single recipients of held mail, what they are told of it, and how a mail is removed. Only
-// RemoveWhole() drops an archive's copy.
+// What is done for single recipients of held mail, what they are told of it, and how a mail is removed. No call drops
+// an archive's copy that can still be read.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -18,6 +18,15 @@ std::vector<std::uint32_t> CopiesHeldByFilter(const QueuedMail& mail) {
   std::vector<std::uint32_t> copies = ArchiveCopiesLeft(mail);
   std::erase_if(copies, [&mail](std::uint32_t copy) { return !IsHeldByFilter(mail.recipients[copy]); });
   return copies;
+}
+
+// No archive can get a mail that neither the volume nor a replica can read, so its entry would stay for ever.
+async::Task<bool> AreBytesLost(MailQueue* queue, QueueId id, std::uint64_t size_bytes) {
+  for (std::uint64_t offset = 0; offset < size_bytes; offset += replog::BodyWriter::kPartBytes) {
+    const auto piece = co_await queue->ReadBody(id, offset, replog::BodyWriter::kPartBytes);
+    if (!piece) co_return piece.error().code() == base::Errc::kCorrupt || piece.error().code() == base::Errc::kNotFound;
+  }
+  co_return false;
 }
 
 void LogRemoval(const QueuedMail& mail, const std::string& by) {
@@ -61,12 +70,16 @@ async::Task<base::Result<>> MailQueue::ReleaseLoneCopies(QueueId id) {
 
 async::Task<base::Result<>> MailQueue::Remove(QueueId id, std::string by) {
   const std::optional<QueuedMail> mail = Show(id);
-  if (!mail || ArchiveCopiesLeft(*mail).empty()) co_return co_await RemoveWhole(id, std::move(by));
-  if (OthersLeft(*mail).empty()) {
-    co_return base::Error(
-        base::Errc::kDenied,
-        "only a copy for an archive is left of this mail; `posthorn queue release` or `posthorn queue "
-        "replace-archive` sends it, and --archive-copies removes it");
+  const bool has_copies = mail && !ArchiveCopiesLeft(*mail).empty();
+  if (!has_copies || OthersLeft(*mail).empty()) {
+    if (has_copies && !co_await AreBytesLost(this, id, mail->size_bytes)) {
+      co_return base::Error(base::Errc::kDenied,
+                            "only a copy for an archive is left of this mail, and such a copy is never removed; "
+                            "`posthorn queue release` or `posthorn queue replace-archive` sends it");
+    }
+    CO_RETURN_IF_ERROR(co_await Control(id, Operation::kRemove, mail::Class::kNormal));
+    if (mail) LogRemoval(*mail, by);
+    co_return base::Result<>();
   }
   CO_RETURN_IF_ERROR(co_await RemoveAllButCopies(*mail));
   LogRemoval(*mail, by);
@@ -91,13 +104,6 @@ async::Task<base::Result<>> MailQueue::RemoveAllButCopies(QueuedMail mail) {
   if (left == nullptr || stopped.empty()) co_return base::Result<>();
   const base::Result<> released = co_await Control(mail.id, Operation::kRelease, left->cls, std::move(stopped));
   co_return Contains(mail.id) ? released : base::Result<>();
-}
-
-async::Task<base::Result<>> MailQueue::RemoveWhole(QueueId id, std::string by) {
-  const std::optional<QueuedMail> mail = Show(id);
-  CO_RETURN_IF_ERROR(co_await Control(id, Operation::kRemove, mail::Class::kNormal));
-  if (mail.has_value()) LogRemoval(*mail, by);
-  co_return base::Result<>();
 }
 
 async::Task<base::Result<>> MailQueue::ReplaceArchive(QueueId id, std::vector<std::uint32_t> copies,

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "mail/header/verdict_fields.h"
+#include "mffs/format/superblock.h"
 #include "queue/entry.h"
 #include "queue/mail_queue.h"
 #include "queue/queue_rig.h"
@@ -197,7 +198,7 @@ class ArchiveCopyInQueue : public HeldMailQueue {
     mail::Envelope envelope = EnvelopeTo({"a@x.test", "b@x.test", "vault@old.test"}, cls);
     envelope.recipients[2].role = mail::Role::kArchive;
     envelope.fields = std::move(fields);
-    return *Run(EnqueueText(&queue(), std::move(envelope), "text"));
+    return *Run(EnqueueText(&queue(), std::move(envelope), text_));
   }
   // Returns a mail of which only the copy is left, and the claim of that.
   Claim ClaimCopy() {
@@ -208,9 +209,24 @@ class ArchiveCopyInQueue : public HeldMailQueue {
     std::vector<RecipientOutcome> outcomes{{.recipient = 2, .outcome = outcome, .hold = Hold::kFailedArchiveCopy}};
     ASSERT_TRUE(Run(queue().Record(claim, std::move(outcomes))));
   }
+
+  std::string text_ = "text";
 };
 
-TEST_F(ArchiveCopyInQueue, StaysWhenItsMailIsRemovedUnlessThatIsRemovedWhole) {
+TEST_F(ArchiveCopyInQueue, CanBeRemovedOnlyOnceItsBytesAreLost) {
+  text_.assign(2 * replog::BodyWriter::kPartBytes, 'x');
+  const Claim claim = ClaimCopy();
+  EXPECT_EQ(Run(queue().Remove(claim.id)).error().code(), base::Errc::kDenied);
+  Start(node_->Shut(false));
+  const mffs::Location last = claim.body.extents.back();
+  const mffs::Geometry geometry = Run(mffs::LoadSuperblock(&node_->device, std::chrono::seconds(10)))->geometry;
+  node_->device.FlipBit(geometry.SegmentOffset(last.segment) + last.offset + last.size / 2, 1);
+  ASSERT_TRUE(queue().Contains(claim.id));
+  ASSERT_TRUE(Run(queue().Remove(claim.id)));
+  EXPECT_FALSE(queue().Contains(claim.id));
+}
+
+TEST_F(ArchiveCopyInQueue, StaysWhenItsMailIsRemoved) {
   const QueueId id = Enqueue(mail::Class::kNormal);
   ASSERT_TRUE(Run(queue().Remove(id)));
   EXPECT_EQ(StatesOf(id), (States{kBounced, kBounced, kWaiting}));
@@ -218,8 +234,6 @@ TEST_F(ArchiveCopyInQueue, StaysWhenItsMailIsRemovedUnlessThatIsRemovedWhole) {
   ASSERT_TRUE(Run(queue().Hold(id)));
   ASSERT_TRUE(Run(queue().Drop(id, {2})));
   EXPECT_EQ(StatesOf(id), (States{kBounced, kBounced, kHeld}));
-  ASSERT_TRUE(Run(queue().RemoveWhole(id)));
-  EXPECT_FALSE(queue().Contains(id));
 }
 
 TEST_F(ArchiveCopyInQueue, LeavesTheQuarantineWithTheFirstWhoIsReleasedOrAsSpamAfterTheLastWhoIsDropped) {

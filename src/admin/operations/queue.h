@@ -131,8 +131,6 @@ struct QueueRemove : QueueTargets {
       kQueueAudit};
   bool whole_mail = Flag({"whole_mail", "Also remove messages that have other, non-matching recipients left",
       "--whole-mail"});
-  bool archive_copies = Flag({"archive_copies", "Also remove the copies for archives, which then lack these messages",
-      "--archive-copies"});
 };
 
 struct QueueReplaceArchive : Request {

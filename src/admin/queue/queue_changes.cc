@@ -32,10 +32,6 @@ namespace {
 
 constexpr std::size_t kChangedMax = 500;  // By one request: they wait for the disk together.
 
-bool IsRemoval(gateway::QueueChange verb) {
-  return verb == gateway::QueueChange::kRemove || verb == gateway::QueueChange::kRemoveWhole;
-}
-
 bool IsWaitingPost(const RecipientStatus& recipient) {
   return recipient.last.hold == queue::Hold::kModerator;
 }
@@ -70,11 +66,9 @@ struct QueueChanges::Batch {
 };
 
 std::string op::AuditTextOfQueueChange(const Arguments& given) {
-  const json::value* const copies = given.members().if_contains("archive_copies");
-  const std::string more = copies != nullptr && *copies == json::value(true) ? " archive_copies" : "";
-  if (const auto id = QueueId::Parse(StringIn(given.members(), "id"))) return id->ToString() + more;
+  if (const auto id = QueueId::Parse(StringIn(given.members(), "id"))) return id->ToString();
   const auto selection = QueueSelection::Parse(given);
-  return selection.has_value() ? selection->ToText() + more : "";
+  return selection.has_value() ? selection->ToText() : "";
 }
 
 void QueueChanges::AddTo(CommandTable* table) {
@@ -85,7 +79,7 @@ void QueueChanges::AddTo(CommandTable* table) {
 }
 
 Answer QueueChanges::Remove(const op::QueueRemove& request) {
-  return Change(request.archive_copies ? Verb::kRemoveWhole : Verb::kRemove, request.whole_mail, request);
+  return Change(Verb::kRemove, request.whole_mail, request);
 }
 
 Answer QueueChanges::Change(Verb verb, bool whole_mail, const op::QueueTargets& request) {
@@ -93,7 +87,7 @@ Answer QueueChanges::Change(Verb verb, bool whole_mail, const op::QueueTargets& 
 }
 
 Answer QueueChanges::ChangeOne(Verb verb, op::QueueTargets request) {
-  if (request.given().members().size() > 1 + request.given().members().count("archive_copies")) {
+  if (request.given().members().size() > 1) {
     co_return Error(Errc::kInvalid, "give either a queue id or criteria, not both");
   }
   ASSIGN_OR_CO_RETURN(const QueueId id, ParseQueueId(*request.id));
@@ -104,13 +98,14 @@ Answer QueueChanges::ChangeOne(Verb verb, op::QueueTargets request) {
     AddPauses(*mail, {}, clock_->WallNow(), &pauses);
     co_await EndPauses(std::move(pauses), false);
   }
-  if (IsRemoval(verb)) CO_RETURN_IF_ERROR(co_await CheckRemovalOf(id));
+  if (verb == Verb::kRemove) CO_RETURN_IF_ERROR(co_await CheckRemovalOf(id));
   const auto changed = co_await Apply({.verb = verb, .by = NameOf(request.caller()), .takes_reviewed = true}, id);
   if (!changed && changed.error().code() == Errc::kNotFound) co_return NoSuchQueuedMail(id);
   CO_RETURN_IF_ERROR(changed);
   json::object answer;
   answer["id"] = JsonText(id.ToString());
-  if (verb == Verb::kRemove && !queue::ArchiveCopiesLeft(*mail).empty()) answer["kept_for_archive"] = 1;
+  const bool has_both = !queue::ArchiveCopiesLeft(*mail).empty() && !queue::OthersLeft(*mail).empty();
+  if (verb == Verb::kRemove && has_both) answer["kept_for_archive"] = 1;
   co_return answer;
 }
 
@@ -138,7 +133,7 @@ Answer QueueChanges::ChangeMany(Verb verb, bool whole_mail, op::QueueTargets req
       if (verb == Verb::kRequeue) AddPauses(mail, selection, now, &pauses);
       if (!Changes(verb, mail, now) || IsSpared(order, mail, &found)) continue;
       const bool has_others = HasOthers(verb, selection, mail);
-      if (has_others && IsRemoval(verb) && !whole_mail) {
+      if (has_others && verb == Verb::kRemove && !whole_mail) {
         found.left += 1;
         continue;
       }
@@ -148,7 +143,7 @@ Answer QueueChanges::ChangeMany(Verb verb, bool whole_mail, op::QueueTargets req
   }
   const std::uint64_t pauses_ended = co_await EndPauses(std::move(pauses), request.dry_run);
   json::object answer;
-  if (IsRemoval(verb)) {
+  if (verb == Verb::kRemove) {
     ASSIGN_OR_CO_RETURN(const std::uint64_t spared, co_await SpareHeld(&found.ids));
     if (spared > 0) answer["under_hold"] = spared;
   }
@@ -192,13 +187,13 @@ bool QueueChanges::IsSpared(const Order& order, const QueuedMail& mail, Found* f
     found->quarantined += !order.takes_reviewed && std::ranges::any_of(mail.recipients, awaits_review) ? 1 : 0;
     return ReleasableRecipients(order, mail).empty();
   }
-  if (!IsRemoval(order.verb)) return false;
+  if (order.verb != Verb::kRemove) return false;
   // Whoever empties the quarantine does not mean the posts of lists, but whoever names a spammer or their hold does.
   if (has_posts && selection.sender.empty() && selection.account.empty() && selection.hold != queue::Hold::kModerator) {
     found->waiting_posts += 1;
     return true;
   }
-  if (order.verb == Verb::kRemoveWhole || queue::ArchiveCopiesLeft(mail).empty()) return false;
+  if (queue::ArchiveCopiesLeft(mail).empty()) return false;
   found->kept_for_archive += 1;
   return queue::OthersLeft(mail).empty();
 }
@@ -267,12 +262,12 @@ Task<void> QueueChanges::ApplyInBatch(Order order, QueueId id, std::shared_ptr<B
 }
 
 Task<Result<>> QueueChanges::Apply(Order order, QueueId id) {
-  // The leader of a node's queue may run a program that neither keeps an archive's copy nor knows kRemoveWhole.
-  if (IsRemoval(order.verb) && replog::IsOfNodeQueue(id.partition) && queues_.FormToShow() != mail::Form::kTyped) {
+  // The leader of a node's queue may run a program that does not keep an archive's copy.
+  if (order.verb == Verb::kRemove && replog::IsOfNodeQueue(id.partition) &&
+      queues_.FormToShow() != mail::Form::kTyped) {
     ASSIGN_OR_CO_RETURN(const std::optional<QueuedMail> mail, co_await queues_.Show(id));
     if (mail && !queue::ArchiveCopiesLeft(*mail).empty())
       co_return Error(Errc::kUnsupported, "this mail has a copy for an archive; upgrade all nodes before removing it");
-    order.verb = Verb::kRemove;
   }
   if (order.verb != Verb::kRelease) co_return co_await queues_.Change(id, order.verb, std::move(order.by));
   ASSIGN_OR_CO_RETURN(const std::optional<QueuedMail> mail, co_await queues_.Show(id));
@@ -304,7 +299,6 @@ bool QueueChanges::Changes(Verb verb, const QueuedMail& mail, base::WallTime now
       case Verb::kRequeue:
         return state == RecipientState::kWaiting && recipient.next_attempt > now;
       case Verb::kRemove:
-      case Verb::kRemoveWhole:
         return true;
     }
     return false;

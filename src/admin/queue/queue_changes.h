@@ -21,7 +21,7 @@ namespace admin {
 //
 // Hold, release and requeue change whole mails: all that have a recipient in the selection. Remove takes only mails all
 // of whose remaining recipients are in it, unless it is told otherwise: what others wait for is not thrown away by the
-// way. It keeps the archives' copies in the same manner. Requeue also ends the pauses of the destinations that are
+// way. The archives' copies always stay. Requeue also ends the pauses of the destinations that are
 // selected. A release takes what awaits a review only by its id, or if the criteria name its hold or the class held.
 //
 // Thread: the node's shard. The changes of a step wait for the disk together. Await Stop() before destruction, and

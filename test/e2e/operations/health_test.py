@@ -101,8 +101,14 @@ class OneNodeTest(HealthCase):
         self.send(ALICE)
         self.await_held(1)
         self.assertEqual(read_metric(node, DROPPED), 1)
+        # A site that ends its archiving gives the last copies to an account, which it may then erase.
+        last = "last@example.test"
+        node.call("user.add", address=last, password="a long passphrase")
+        node.run("domain", "set", "example.test", "--archive", last)
+        node.run("queue", "replace-archive", "vault@example.test", last)
+        wait_until(lambda: node.call("status")["queue"]["mails"] == 0, "an empty queue")
         node.run("domain", "set", "example.test", "--archive", "none")
-        node.run("queue", "remove", "--all", "--archive-copies", "--yes")
+        node.run("user", "erase", last, "--yes")
         self.assert_safe()
 
     def test_a_failed_archive_copy_is_held_and_goes_only_to_an_archive(self):
@@ -153,7 +159,7 @@ class OneNodeTest(HealthCase):
         self.await_held(1)
         (mail,) = node.call("queue.list", hold="failed_archive_copy")["mails"]
         self.assertIn("not removed", node.run("queue", "remove", "--all", "--yes").stderr)
-        self.assertIn("--archive-copies", node.run("queue", "remove", mail["id"], "--yes", check=False).stderr)
+        self.assertIn("never removed", node.run("queue", "remove", mail["id"], "--yes", check=False).stderr)
         self.assertIn("is no archive", node.run("queue", "replace-archive", BOB, vault, check=False).stderr)
         self.assertIn("left 1 mail", node.run("queue", "replace-archive", BOB, foreign).stdout)
         node.run("domain", "set", "example.test", "--archive", vault)

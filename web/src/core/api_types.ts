@@ -3872,7 +3872,6 @@ export interface Routes {
         after?: string;
         dry_run?: boolean;
         whole_mail?: boolean;
-        archive_copies?: boolean;
       };
       result: QueueChange;
     };

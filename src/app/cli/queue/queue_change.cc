@@ -44,9 +44,7 @@ json::object ArgumentsOfSelection(const CommandCall& call, bool dry_run) {
   json::object arguments = CriteriaOf(call);
   if (arguments.empty()) arguments["all"] = true;
   if (dry_run) arguments["dry_run"] = true;
-  for (const char* const flag : {"whole_mail", "archive_copies"}) {
-    if (call.Flag(flag)) arguments[flag] = true;
-  }
+  if (call.Flag("whole_mail")) arguments["whole_mail"] = true;
   return arguments;
 }
 
@@ -138,9 +136,7 @@ Result<> ChangeQueuedMail(const QueueVerb& verb, CommandCall* call) {
   if (ids.empty()) return ChangeMatching(call, verb);
   const std::string done = is_dry_run ? fmt::format("would {}", verb.name) : std::string(verb.done);
   for (const std::string& id : ids) {
-    json::object arguments{{"id", id}};
-    if (!is_dry_run && call->Flag("archive_copies")) arguments["archive_copies"] = true;
-    const auto changed = call->Call(is_dry_run ? "queue.show" : call->operation.name, std::move(arguments));
+    const auto changed = call->Call(is_dry_run ? "queue.show" : call->operation.name, {{"id", id}});
     if (changed) RETURN_IF_ERROR(call->Report(*changed, done + " " + TextOf(*changed, "id")));
     if (changed) call->PrintWarnings(*changed);
     if (!changed) call->exit_code = call->invocation.Fail(changed.error());
