@@ -1,5 +1,6 @@
 #include "history/entry_events.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -39,16 +40,15 @@ std::string OriginalOfSentTo(std::string_view sent_to) {
   return original;
 }
 
-// A mailbox entry has no envelope. Of its targets only the copies for archives get a record of it (smtp::ChooseRoute).
-mail::Role RoleOfTarget(std::string_view prefix) {
-  return prefix.contains("\nX-Envelope-From: ") ? mail::Role::kArchive : mail::Role::kAddressee;
+bool HasRecordOfEnvelope(const store::DeliverEntry::Target& target) {
+  return target.prefix.contains("\nX-Envelope-From: ");
 }
 
 // The trace is read by the administrators of all recipients, so it names nothing that holds for only some of them.
 std::string VerdictOfTargets(std::span<const store::DeliverEntry::Target> targets) {
   std::vector<std::string> lines;
   for (const store::DeliverEntry::Target& target : targets) {
-    if (lines.empty() || RoleOfTarget(target.prefix) != mail::Role::kArchive)
+    if (mail::RoleOfDirectTarget(lines.empty(), HasRecordOfEnvelope(target)) != mail::Role::kArchive)
       lines.push_back(mail::FindVerdict(target.prefix));
   }
   return mail::SharedVerdictOf(lines);
@@ -112,7 +112,7 @@ Event ArrivalAt(const replog::EntryView& entry, queue::EnqueueEntry&& enqueue, r
 
 }  // namespace
 
-std::optional<Event> EventOfMailboxEntry(const replog::EntryView& entry) {
+std::optional<Event> EventOfMailboxEntry(const replog::EntryView& entry, mail::Form of_all_nodes) {
   if (static_cast<store::EntryType>(entry.type) != store::EntryType::kDeliverDirect) return std::nullopt;
   store::DeliverDirectEntry direct;
   if (!store::DecodeEntry(entry.meta, direct) || direct.delivery.targets.empty()) return std::nullopt;
@@ -132,10 +132,12 @@ std::optional<Event> EventOfMailboxEntry(const replog::EntryView& entry) {
               .aliases = {direct.aliases.begin(), direct.aliases.end()},
               .verdict = VerdictOfTargets(direct.delivery.targets),
               .headline = {.footer = FooterOutcomeIn(direct.delivery.targets.front().prefix)}});
+  // An older node gives an archive's copy no record, so the roles of its deliveries are not known.
+  if (std::ranges::none_of(direct.delivery.targets, HasRecordOfEnvelope)) arrival.form = of_all_nodes;
   for (const store::DeliverEntry::Target& target : direct.delivery.targets) {
+    const mail::Role role = mail::RoleOfDirectTarget(arrival.recipients.empty(), HasRecordOfEnvelope(target));
     arrival.recipients.push_back({std::string(WithoutBrackets(FieldIn(target.prefix, "Delivered-To: "))),
-                                  OriginalOfSentTo(FieldIn(target.prefix, "\nX-Original-To: ")),
-                                  RoleOfTarget(target.prefix)});
+                                  OriginalOfSentTo(FieldIn(target.prefix, "\nX-Original-To: ")), role});
   }
   return event;
 }

@@ -9,9 +9,9 @@
 
 namespace history {
 
-// Of a mailbox partition: a delivery that did not come from the queue. Nothing: another entry, or one that cannot be
-// read.
-std::optional<Event> EventOfMailboxEntry(const replog::EntryView& entry);
+// Returns the event of a delivery that did not come from the queue, or nothing if the entry is another or cannot be
+// read. `of_all_nodes` is the newest form that all nodes know.
+std::optional<Event> EventOfMailboxEntry(const replog::EntryView& entry, mail::Form of_all_nodes);
 
 // Of a queue partition: what became of a queued mail. Nothing: an entry that cannot be read.
 std::optional<Event> EventOfQueueEntry(const replog::EntryView& entry);

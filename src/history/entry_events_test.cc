@@ -3,11 +3,13 @@
 #include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "queue/entry.h"
+#include "store/log/entries.h"
 
 namespace history {
 namespace {
@@ -20,6 +22,35 @@ Arrival ArrivalOfEnqueued(mail::Envelope envelope) {
   entry.type = static_cast<std::uint8_t>(queue::EntryType::kEnqueue);
   entry.meta = meta;
   return std::get<Arrival>(ArrivalOfQueueEntry(entry).value().what);
+}
+
+constexpr std::string_view kPlainPrefix = "Return-Path: <>\r\nDelivered-To: bob@a.test\r\n";
+constexpr std::string_view kPrefixWithRecord =
+    "Return-Path: <>\r\nDelivered-To: vault@a.test\r\nX-Envelope-From: <>\r\n";
+
+Arrival ArrivalOfDirect(const std::vector<std::string_view>& prefixes, mail::Form of_all_nodes) {
+  store::DeliverDirectEntry direct;
+  for (const std::string_view prefix : prefixes)
+    direct.delivery.targets.push_back({.account = 1, .delivery_id = {}, .prefix = prefix});
+  const std::string meta = store::EncodeEntry(direct);
+  replog::EntryView entry;
+  entry.type = static_cast<std::uint8_t>(store::EntryType::kDeliverDirect);
+  entry.meta = meta;
+  return std::get<Arrival>(EventOfMailboxEntry(entry, of_all_nodes).value().what);
+}
+
+TEST(EventOfMailboxEntry, AnArchiveIsAddressedOnlyIfItComesFirst) {
+  const auto has = [](mail::Role role) { return testing::Field(&Arrival::Recipient::role, role); };
+  EXPECT_THAT(ArrivalOfDirect({kPlainPrefix, kPrefixWithRecord}, mail::Form::kTyped).recipients,
+              ElementsAre(has(mail::Role::kAddressee), has(mail::Role::kArchive)));
+  EXPECT_THAT(ArrivalOfDirect({kPrefixWithRecord, kPlainPrefix}, mail::Form::kTyped).recipients,
+              ElementsAre(has(mail::Role::kAddressedArchive), has(mail::Role::kAddressee)));
+}
+
+TEST(EventOfMailboxEntry, ADeliveryThatAnOlderNodeMayHaveMadeHasNoRoles) {
+  EXPECT_EQ(ArrivalOfDirect({kPlainPrefix, kPlainPrefix}, mail::Form::kOld).form, mail::Form::kOld);
+  EXPECT_EQ(ArrivalOfDirect({kPlainPrefix, kPlainPrefix}, mail::Form::kTyped).form, mail::Form::kTyped);
+  EXPECT_EQ(ArrivalOfDirect({kPlainPrefix, kPrefixWithRecord}, mail::Form::kOld).form, mail::Form::kTyped);
 }
 
 TEST(ArrivalOfQueueEntry, ARedirectIsOfTheLastRuleAndHasTheAddressesThatItNamed) {

@@ -88,7 +88,7 @@ class HistoryRig {
         replog::LogOptions{.mailbox_partitions = 2, .queue_partitions = 2, .guest = history.get()});
     queue = std::make_unique<queue::MailQueue>(context.get_executor(), log.get(), clock, queue::RouteByDomain,
                                                queue::MailQueueOptions{});
-    mailbox_watch = std::make_unique<MailboxWatch>(&mailboxes, history.get());
+    mailbox_watch = std::make_unique<MailboxWatch>(&mailboxes, queue.get(), history.get());
     queue_watch = std::make_unique<QueueWatch>(queue.get(), history.get());
     CO_RETURN_IF_ERROR(co_await log->Recover(mailbox_watch.get(), queue_watch.get()));
     history->Start();

@@ -32,7 +32,8 @@ void Watch::AddEvent(Event event, std::string_view header, Entry entry) {
 
 void MailboxWatch::Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) {
   if (history_->Wants(entry.partition, entry.index)) {
-    if (auto event = EventOfMailboxEntry(entry); event.has_value()) AddEvent(*std::move(event), entry.mail_header);
+    if (auto event = EventOfMailboxEntry(entry, queue_->FormToWrite()); event.has_value())
+      AddEvent(*std::move(event), entry.mail_header);
   }
   machine_->Apply(entry, std::move(done));
 }

@@ -70,8 +70,12 @@ class Watch : public replog::StateMachine {
 
 class MailboxWatch final : public Watch {
  public:
-  using Watch::Watch;
+  MailboxWatch(replog::StateMachine* mailboxes, const queue::MailQueue* queue, History* history)
+      : Watch(mailboxes, history), queue_(queue) {}
   void Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) override;
+
+ private:
+  const queue::MailQueue* queue_;  // Borrowed. Tells whether all nodes know roles.
 };
 
 class QueueWatch final : public Watch {

@@ -317,7 +317,8 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
       parts->executor(), parts->log.get(), parts->world.clock,
       [table = &parts->next_hops](const std::string& recipient) { return table->DestinationOf(recipient); },
       QueueOptions(config));
-  parts->mailbox_watch = std::make_unique<history::MailboxWatch>(parts->store.get(), parts->history.get());
+  parts->mailbox_watch =
+      std::make_unique<history::MailboxWatch>(parts->store.get(), parts->queue.get(), parts->history.get());
   parts->queue_watch = std::make_unique<history::QueueWatch>(parts->queue.get(), parts->history.get());
   times->index = watch.Lap();
   base::Result<> recovered = co_await parts->log->Recover(parts->mailbox_watch.get(), parts->queue_watch.get());

@@ -44,6 +44,13 @@ inline bool IsArchive(Role role) {
   return role == Role::kArchive || role == Role::kAddressedArchive;
 }
 
+// Returns the role that the history gives a target of a direct delivery, which stores no roles. Only archives get a
+// record of the envelope, and the site adds its copies behind the addressees. A mail with other roles is queued.
+inline Role RoleOfDirectTarget(bool is_first, bool has_record) {
+  if (!has_record) return Role::kAddressee;
+  return is_first ? Role::kAddressedArchive : Role::kArchive;
+}
+
 inline bool IsCopyOfSentMail(Role role) {
   return role == Role::kPolicyCopy || role == Role::kTeamSentCopy;
 }

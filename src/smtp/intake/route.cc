@@ -89,11 +89,10 @@ Route ChooseRoute(const IntakeContext& context, std::optional<BodyFacts> body) {
     target.address = shard.empty() ? std::string_view(accepted.account) : shard;
     target.prefix = DirectPrefix(transaction, accepted);
     const auto record = records.find(static_cast<std::uint32_t>(route.targets.size()));
-    if (record != records.end()) {
-      // A direct delivery stores no roles, so the history takes each target with a record for an archive's copy.
-      if (accepted.recipient.role != mail::Role::kArchive) return {Route::Kind::kQueueFallback};
-      target.prefix += record->second;
-    }
+    const bool has_record = record != records.end();
+    if (has_record) target.prefix += record->second;
+    if (accepted.recipient.role != mail::RoleOfDirectTarget(route.targets.empty(), has_record))
+      return {Route::Kind::kQueueFallback};
     // A direct delivery succeeds for all recipients or for none, whereas the queue has an outcome for each.
     if (!mailboxes.TakesDirectly(target.address, body->size_bytes + target.prefix.size())) {
       return {Route::Kind::kQueueFallback};

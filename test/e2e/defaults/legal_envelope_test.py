@@ -49,6 +49,15 @@ class EnvelopeTest(unittest.TestCase):
         self.assertEqual(recorded(copy_of(site, "Second", BOB)), [])
         self.assertIn("path=direct", site.log())
 
+    def test_a_mail_to_the_archive_alone_needs_no_queue_and_has_its_role(self):
+        site = self.start(VAULT, [VAULT])
+        site.submit(message("Named", ANN, VAULT), VAULT)
+        self.assertEqual(recorded(copy_of(site, "Named", VAULT)), [VAULT])
+        wait_until(lambda: site.call("trace.find", to=VAULT)["mails"], "the trace")
+        [mail] = site.call("trace.find", to=VAULT)["mails"]
+        self.assertEqual([row["role"] for row in mail["recipients"]], ["addressed_archive"])
+        self.assertIn("path=direct", site.log())
+
     def test_an_archive_on_the_server_of_a_recipient_gets_a_transaction_of_its_own(self):
         site = self.start("vault@far.test")
         site.submit(message("Prices", ANN, PARTNER), [PARTNER, RIVAL])
