@@ -28,6 +28,11 @@ class Courier {
   virtual async::Task<void> Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) = 0;
 };
 
+// Returns the outcome for a failure of our own. Such a failure passes, so the copy is tried again (promise 2).
+inline queue::RecipientOutcome OutcomeOfFailure(std::uint32_t recipient, const base::Error& error) {
+  return queue::RecipientOutcome::Own(recipient, queue::Outcome::kRetryLater, "4.3.0", error.message());
+}
+
 // Of a copy that a delivery queues for other recipients. A mail of class held has been released by then, and must not
 // be quarantined again.
 inline mail::Class ClassOfOnwardMail(const queue::Claim& claim) {

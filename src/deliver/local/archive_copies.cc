@@ -8,6 +8,7 @@
 
 #include "accounts/aliases.h"
 #include "accounts/archive/domain_archives.h"
+#include "filter/reputation/sender_facts.h"
 #include "mail/address/address_domain.h"
 #include "mail/header/verdict_fields.h"
 
@@ -69,9 +70,8 @@ smtp::RecordedEnvelope EnvelopeToRecord(const mail::Envelope& envelope, std::vec
 }
 
 bool IsFromBlockedSender(const mail::Envelope& envelope) {
-  constexpr std::string_view kBlockedReason = "bad_sender";  // As in docs/reference/filter.md.
   const auto verdict = mail::ReadVerdict(mail::FindVerdict(envelope.fields));
-  return verdict && std::ranges::count(verdict->reasons, kBlockedReason, &mail::Reason::name) > 0;
+  return verdict && std::ranges::count(verdict->reasons, filter::kBadSenderReason, &mail::Reason::name) > 0;
 }
 
 }  // namespace deliver

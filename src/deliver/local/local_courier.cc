@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <functional>
 #include <iterator>
 #include <map>
 #include <memory>
@@ -14,14 +15,11 @@
 #include "base/slow_thresholds.h"
 #include "deliver/local/archive_copies.h"
 #include "deliver/local/claimed_invitation.h"
-#include "deliver/local/local_courier_lookup.h"
-#include "deliver/local/queued_hold_copies.h"
 #include "deliver/local/sent_copy.h"
 #include "gateway/sharing.h"
 #include "mail/address/address_domain.h"
 #include "mail/address/archive_shard.h"
 #include "mail/delivery_status.h"
-#include "mail/envelope/personal_verdict.h"
 #include "mail/header/trace.h"
 #include "mail/header/verdict_fields.h"
 #include "queue/delivery_log.h"
@@ -53,11 +51,6 @@ std::size_t CopiesAtOnce(const queue::Claim& claim, const ClaimedBytes& bytes) {
   return std::clamp(kPieceBytes / copy_bytes, kCopiesAtOnceMin, most);
 }
 
-// Whatever fails is ours and passes: promise 2.
-queue::RecipientOutcome OutcomeOfFailure(std::uint32_t recipient, const base::Error& error) {
-  return queue::RecipientOutcome::Own(recipient, queue::Outcome::kRetryLater, "4.3.0", error.message());
-}
-
 bool IsMissing(const base::Error& error) {
   return error.code() == base::Errc::kNotFound;
 }
@@ -78,16 +71,6 @@ queue::RecipientOutcome OutcomeOfDiscard(const queue::Claim& claim, std::uint32_
   const std::string alias = OriginalName(claim.envelope.recipients[recipient]);
   return queue::RecipientOutcome::Own(recipient, queue::Outcome::kDelivered, "2.0.0",
                                       alias.empty() ? "discarded by an alias" : "discarded by the alias " + alias);
-}
-
-// Of one recipient whose mail went several ways: what is left to do counts, then what succeeded. A mailbox that has the
-// mail does not get it again by another attempt.
-queue::RecipientOutcome Merge(std::vector<queue::RecipientOutcome> outcomes) {
-  const auto rank = [](const queue::RecipientOutcome& outcome) {
-    if (outcome.outcome == queue::Outcome::kRetryLater) return 0;
-    return outcome.outcome == queue::Outcome::kDelivered ? 1 : 2;
-  };
-  return std::move(*std::ranges::min_element(outcomes, {}, rank));
 }
 
 async::Task<base::Result<>> InTurn(async::Task<base::Result<>> first, async::Task<base::Result<>> second) {
@@ -114,18 +97,6 @@ class OnlyCopy {
 bool MayHaveNewOwner(const store::SiteTable& table, const queue::Claim& claim, std::uint32_t recipient) {
   if (claim.was_released && claim.envelope.recipients[recipient].role == mail::Role::kArchive) return false;
   return table.MayHave(accounts::Tenures::kName);
-}
-
-// The new address of `account` if that has been renamed, and otherwise `account` itself.
-async::Task<base::Result<std::string>> FollowRename(std::shared_ptr<const routing::AddressBook> book,
-                                                    gateway::Client* mailboxes, std::string account) {
-  const auto existing = co_await mailboxes->FindAccount(account);
-  if (existing) co_return account;
-  if (!IsMissing(existing.error())) co_return base::Error(existing.error());
-  ASSIGN_OR_CO_RETURN(const auto found, co_await LookUpAgain(book, mailboxes, account));
-  const bool is_renamed =
-      found.size() == 1 && found.front().is_local() && !found.front().is_discard() && book->OtherAddressOf(account);
-  co_return is_renamed ? found.front().account : account;
 }
 
 }  // namespace
@@ -433,49 +404,27 @@ async::Task<void> LocalCourier::ServeMissing(const LocalClaim* claim, Stops* sto
       ++stop;
       continue;
     }
-    outcomes->push_back(co_await DeliverByTables(claim, stop->recipient));
+    const Rerouter::Copy copy{.claim = claim,
+                              .recipient = stop->recipient,
+                              .bytes = claim->bytes,
+                              .may_have_scripts =
+                                  [this, claim](const routing::Destination& to) {
+                                    return MayHaveScripts(*claim, to.account, to.address.ToString());
+                                  },
+                              .deliver = std::bind_front(&LocalCourier::DeliverRerouted, this, claim, stop->recipient)};
+    outcomes->push_back(co_await rerouter_.Reroute(&copy, tables_ ? tables_() : nullptr));
     stop = stops->erase(stop);
   }
 }
 
-async::Task<queue::RecipientOutcome> LocalCourier::DeliverByTables(const LocalClaim* claim, std::uint32_t recipient) {
-  if (!tables_) co_return OutcomeOfNobody(*claim, recipient);
-  // An alias or a catch-all must not get the sent copies of a removed account. The next attempt follows a rename.
-  if (const mail::Recipient& copy = claim->envelope.recipients[recipient];
-      mail::RulesOf(copy.role).is_bound_to_account) {
-    if (!tables_()->OtherAddressOf(copy.address)) co_return OutcomeOfNobody(*claim, recipient);
-    co_return OutcomeOfFailure(recipient, {base::Errc::kBusy, "the account is being renamed"});
-  }
-  const auto look_up = claim->envelope.recipients[recipient].role == mail::Role::kArchive ? LookUpArchive : LookUpAgain;
-  auto found = co_await look_up(tables_(), mailboxes_, claim->envelope.recipients[recipient].address);
-  if (!found) co_return OutcomeOfFailure(recipient, found.error());
-  if (found->empty()) co_return OutcomeOfNobody(*claim, recipient);
-  std::set<std::string> named{claim->envelope.recipients[recipient].address};
-  const auto kept = co_await KeepQueuedForBypassed({queue_, mailboxes_, clock_, tables_()}, claim, std::move(named));
-  if (!kept) co_return OutcomeOfFailure(recipient, kept.error());
-  co_return co_await DeliverToAll(claim, recipient, *std::move(found));
-}
-
-async::Task<queue::RecipientOutcome> LocalCourier::DeliverToAll(const LocalClaim* claim, std::uint32_t recipient,
-                                                                std::vector<routing::Destination> destinations) {
+async::Task<std::vector<queue::RecipientOutcome>> LocalCourier::DeliverRerouted(
+    const LocalClaim* claim, std::uint32_t recipient, std::vector<routing::Destination> destinations) {
   std::map<replog::PartitionId, Stops> stops_of;
-  std::vector<routing::Destination> elsewhere;
-  std::vector<queue::RecipientOutcome> outcomes;
   for (const routing::Destination& destination : destinations) {
-    std::string address = destination.address.ToString();
-    if (destination.is_discard()) {
-      outcomes.push_back(
-          queue::RecipientOutcome::Own(recipient, queue::Outcome::kDelivered, "2.0.0", "discarded by an alias"));
-    } else if (!destination.is_local() || MayHaveScripts(*claim, destination.account, address) ||
-               mail::HasPersonalVerdicts(claim->envelope.fields)) {
-      // Scripts and verdicts need a recipient of their own in the queue, for their outcome and for the mail they cause.
-      elsewhere.push_back(destination);
-    } else {
-      stops_of[mailboxes_->PartitionOf(destination.account)].push_back(
-          {recipient, destination.account, PrefixFor(*claim, recipient, address)});
-    }
+    stops_of[mailboxes_->PartitionOf(destination.account)].push_back(
+        {recipient, destination.account, PrefixFor(*claim, recipient, destination.address.ToString())});
   }
-  claim->bytes->ExpectMoreCopies(destinations.size() - 1);
+  std::vector<queue::RecipientOutcome> outcomes;
   for (auto& [partition, stops] : stops_of) {
     std::vector<Stops> entries = CutToEntries(std::move(stops));
     for (Stops& entry : entries) {
@@ -484,58 +433,13 @@ async::Task<queue::RecipientOutcome> LocalCourier::DeliverToAll(const LocalClaim
       for (const Stop& stop : full) outcomes.push_back(co_await OutcomeOfFull(claim, stop));
     }
   }
-  // Last: nobody keeps mailboxes elsewhere from getting it again with another attempt.
-  const bool waits =
-      std::ranges::any_of(outcomes, [](const auto& outcome) { return outcome.outcome == queue::Outcome::kRetryLater; });
-  if (!elsewhere.empty() && !waits) {
-    const auto sent = co_await SendOn(claim, recipient, std::move(elsewhere));
-    outcomes.push_back(
-        sent ? queue::RecipientOutcome::Own(recipient, queue::Outcome::kDelivered, "2.0.0", "forwarded by an alias")
-             : OutcomeOfFailure(recipient, sent.error()));
-  }
-  co_return Merge(std::move(outcomes));
-}
-
-async::Task<base::Result<>> LocalCourier::SendOn(const LocalClaim* claim, std::uint32_t recipient,
-                                                 std::vector<routing::Destination> destinations) {
-  const mail::Recipient& before = claim->envelope.recipients[recipient];
-  mail::Envelope envelope = claim->envelope;
-  envelope.recipients.clear();
-  envelope.cls = ClassOfOnwardMail(*claim);
-  mail::DropPersonalVerdict(&envelope);
-  const std::string sent_to = mail::SentTo(before);
-  const mail::Role role = mail::IsArchive(before.role) ? before.role : mail::Role::kAddressee;
-  for (const routing::Destination& destination : destinations) {
-    envelope.recipients.push_back({.address = destination.address.ToString(),
-                                   .notify = before.notify,
-                                   .original = before.original,
-                                   .sent_to = sent_to,
-                                   .role = destination.is_list ? mail::Role::kListPost : role});
-  }
-  // The history finds the mail by these too.
-  const bool is_named = std::ranges::find(envelope.aliases, before.address) != envelope.aliases.end();
-  if (!is_named) envelope.aliases.push_back(before.address);
-  ASSIGN_OR_CO_RETURN(replog::Body body, co_await claim->bytes->Copy(claim->cls, queue_->NewNoticeBody()));
-  CO_RETURN_IF_ERROR(co_await queue_->EnqueueInto(claim->id.partition, std::move(envelope), std::move(body)));
-  co_return base::Result<>();
-}
-
-// Whoever has mail for a domain that has just moved here may not have made its accounts yet. Later mail was taken for
-// accounts that were there.
-queue::RecipientOutcome LocalCourier::OutcomeOfNobody(const queue::Claim& claim, std::uint32_t recipient) const {
-  const std::string& address = claim.envelope.recipients[recipient].address;
-  const auto since = served_since_.find(mail::DomainOf(address));
-  if (claim.queued_at < (since == served_since_.end() ? started_at_ : since->second)) {
-    return queue::RecipientOutcome::Own(recipient, queue::Outcome::kRetryLater, "4.1.1",
-                                        "there is no such account yet");
-  }
-  return queue::RecipientOutcome::Own(recipient, queue::Outcome::kRejected, "5.1.1", "there is no such account");
+  co_return outcomes;
 }
 
 void LocalCourier::SetOptions(LocalCourierOptions options) {
   for (const std::string& domain : options.domains) {
     const bool is_new = std::ranges::find(options_.domains, domain) == options_.domains.end();
-    if (is_new) served_since_[domain] = clock_->WallNow();
+    if (is_new) rerouter_.NoteNewDomain(domain);
   }
   options_ = std::move(options);
 }
@@ -579,7 +483,7 @@ async::Task<void> LocalCourier::FileSentCopy(const LocalClaim* claim, Stop stop,
     filing = co_await FilingOfSentCopy(mailboxes_, stop.account, claim->envelope.auth_account);
   }
   if (!filing) {
-    outcomes->push_back(IsMissing(filing.error()) ? OutcomeOfNobody(*claim, stop.recipient)
+    outcomes->push_back(IsMissing(filing.error()) ? rerouter_.OutcomeOfNobody(*claim, stop.recipient)
                                                   : OutcomeOfFailure(stop.recipient, filing.error()));
     co_return;
   }

@@ -15,6 +15,7 @@
 #include "deliver/courier.h"
 #include "deliver/local/accounts_at_limit.h"
 #include "deliver/local/claimed_bytes.h"
+#include "deliver/local/rerouter.h"
 #include "deliver/local/script_delivery.h"
 #include "deliver/settled_marks.h"
 #include "gateway/client.h"
@@ -41,9 +42,7 @@ struct LocalCourierOptions {
 
 // Recipients of one mailbox partition share one entry, as many as it has room for, and the entries of a mail for many
 // share its bytes (ClaimedBytes). They go to several partitions at once, and none waits for another's success.
-// An account that has no room refuses its own copy only. An address without an account is looked up in
-// the tables again; where nobody is found, mail that is older than the domain's being served here waits for the account
-// to be made.
+// An account that has no room refuses its own copy only. The Rerouter takes the addresses that have no account.
 //
 // A partition that is held up gets one copy at a time, and after a failure none for a second. Such a delivery leaves
 // its workplace to others. Further recipients there get no outcome (docs/design/cluster.md, "Stalled partitions").
@@ -61,8 +60,7 @@ class LocalCourier final : public Courier {
   LocalCourier(queue::MailQueue* queue, gateway::Client* mailboxes, const base::Clock* clock,
                LocalCourierOptions options, Tables tables = nullptr,
                ClaimedBytes::AwaitSpareTime await_spare_time = nullptr)
-      : queue_(queue),
-        mailboxes_(mailboxes),
+      : mailboxes_(mailboxes),
         clock_(clock),
         options_(std::move(options)),
         tables_(std::move(tables)),
@@ -71,7 +69,7 @@ class LocalCourier final : public Courier {
                      .shared = &mailboxes->shared_messages(),
                      .clock = clock,
                      .await_spare_time = std::move(await_spare_time)},
-        started_at_(clock->WallNow()),
+        rerouter_(queue, mailboxes, clock),
         settled_(queue, options_.settled),
         at_limit_(queue) {}
 
@@ -148,7 +146,6 @@ class LocalCourier final : public Courier {
                            const base::Result<std::vector<std::size_t>>& full,
                            std::vector<queue::RecipientOutcome>* outcomes);
   async::Task<queue::RecipientOutcome> OutcomeOfFull(const queue::Claim* claim, Stop stop) const;
-  queue::RecipientOutcome OutcomeOfNobody(const queue::Claim& claim, std::uint32_t recipient) const;
   // One entry for all of them. The positions of those whose mailbox has no room for it. Errors: kNotFound (nobody got
   // it: some account does not exist), and those that pass.
   async::Task<base::Result<std::vector<std::size_t>>> DeliverTogether(const LocalClaim* claim, Stops stops);
@@ -158,21 +155,16 @@ class LocalCourier final : public Courier {
   async::Task<base::Result<store::Delivery>> MakeDelivery(const LocalClaim* claim, Stops stops);
   // Takes those out of `stops` whose account does not exist, and sees where their mail goes by the tables.
   async::Task<void> ServeMissing(const LocalClaim* claim, Stops* stops, std::vector<queue::RecipientOutcome>* outcomes);
-  async::Task<queue::RecipientOutcome> DeliverByTables(const LocalClaim* claim, std::uint32_t recipient);
-  async::Task<queue::RecipientOutcome> DeliverToAll(const LocalClaim* claim, std::uint32_t recipient,
-                                                    std::vector<routing::Destination> destinations);
-  // Queues the mail for mailboxes elsewhere.
-  async::Task<base::Result<>> SendOn(const LocalClaim* claim, std::uint32_t recipient,
-                                     std::vector<routing::Destination> destinations);
+  // Implements Rerouter::Copy::deliver.
+  async::Task<std::vector<queue::RecipientOutcome>> DeliverRerouted(const LocalClaim* claim, std::uint32_t recipient,
+                                                                    std::vector<routing::Destination> destinations);
 
-  queue::MailQueue* queue_;
   gateway::Client* mailboxes_;
   const base::Clock* clock_;
   LocalCourierOptions options_;
   Tables tables_;
   const ClaimedBytes::World bytes_world_;
-  base::WallTime started_at_;
-  std::map<std::string, base::WallTime, std::less<>> served_since_;  // Domains that came with a reload.
+  Rerouter rerouter_;
   SettledMarks settled_;
   AccountsAtLimit at_limit_;
   EnvelopeRecorder recorder_;

@@ -9,7 +9,7 @@
 
 #include "accounts/archive/shards.h"
 #include "accounts/domains.h"
-#include "deliver/local/local_courier_lookup.h"
+#include "deliver/local/rerouter.h"
 
 namespace node {
 namespace {
