@@ -54,7 +54,7 @@ struct MailingList {
   std::string name{};                  // For people, and SCIM's displayName.
   std::string external_id{};           // SCIM's.
 
-  bool has_list_fields = false;       // Its copies are its own mail, with the List- fields. docs/design/lists.md
+  bool has_list_fields = false;       // The copies are the list's own mail. docs/design/lists.md
   std::vector<std::string> owners{};  // The accounts that manage its members and decide on its posts.
   Moderation moderation = Moderation::kNobody;
   std::vector<std::string> unsubscribed{};  // They get no posts, in whatever way they are members.

@@ -23,7 +23,7 @@ struct Floor {
   enum class Exception : std::uint8_t { kNobody, kWhoKnowsSenderOrRelay, kWhoTakesItsPrograms };
 
   Level level = Level::kWarning;
-  std::string reason;  // Its name in the verdict.
+  std::string reason;  // The floor's name in the verdict.
   std::string fact;    // For people. May hold a stranger's bytes.
   Exception exception = Exception::kNobody;
 

@@ -30,7 +30,7 @@ struct Judgement {
   std::string fields_if_left{};
   bool is_deferred = false;  // The refusal is temporary: the client shall try again.
   mail::CopyVerdicts copies{};
-  std::optional<mail::Class> best_class{};  // Of the recipients' verdicts. Empty: all have `verdict`.
+  std::optional<mail::Class> best_class{};  // The best class of any recipient. Empty: all have `verdict`.
 
   // The class of the whole mail. No copy waits for admission or in the queue because of another recipient's verdict.
   mail::Class cls() const { return best_class.value_or(verdict.cls); }

@@ -44,7 +44,7 @@ struct Findings {
   std::optional<SenderFacts> senders{};
   std::optional<learn::CommonPoints> content{};
 
-  // These have one element for a stranger, and then one for each of Mail::accounts. Empty: the step is off.
+  // Both lists have one element for a stranger, and then one for each of Mail::accounts. Empty: the step is off.
   std::vector<Acquaintance> acquaintances{};
   std::vector<learn::Opinion> opinions{};
 
@@ -89,7 +89,7 @@ struct Mail {
   std::vector<std::string> accounts{};  // Whose mailboxes here it goes to, each once. Without that of the spam traps.
   bool is_for_spam_trap = false;        // At least one recipient is.
   base::WallTime received{};
-  // It has been judged for other accounts. Only the steps that read accounts run, and `known` has the common facts.
+  // The mail was judged for other accounts. Only the steps that read accounts run, and `known` has the common facts.
   bool has_evidence = false;
 
   // From here on nothing is there yet at Phase::kEnvelope.

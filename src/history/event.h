@@ -74,7 +74,7 @@ struct Control {
   queue::Operation operation = queue::Operation::kHold;
   mail::Class cls = mail::Class::kNormal;  // Of a reclass or a judgement.
   std::string verdict{};                   // Of a judgement, as in Arrival.
-  std::vector<std::uint32_t> copies{};     // Of the replacement of an archive: the recipients that `archive` replaces.
+  std::vector<std::uint32_t> copies{};     // The recipients that `archive` replaces, if the operation is that.
   std::string archive{};
   friend bool operator==(const Control&, const Control&) = default;
 };

@@ -30,7 +30,7 @@ enum class ActionKind : std::uint8_t {
   kNotify = 6,      // The target is the first address.
   kFailure = 7,     // A script has failed, and the detail says why.
   kScriptText = 8,  // A piece of an old answer that names no whole action. It stands in the detail.
-  kWarning = 9,     // Of the filter. The target is the reason.
+  kWarning = 9,     // The filter has warned. The target is the reason.
   kCalendar = 10,   // The detail says what an invitation has done to the calendar.
 };
 
@@ -42,7 +42,7 @@ struct Action {
   std::string rule{};       // The name of the rule that has caused it, if that has one.
   std::string place{};      // The script and its line, "main:4".
   std::string result{};     // What became of it, unless it was done as it stands.
-  bool is_refused = false;  // It was not done, and `result` says why.
+  bool is_refused = false;  // The action was not done, and `result` says why.
   bool is_of_site = false;  // The rule is one of a site script.
   friend bool operator==(const Action&, const Action&) = default;
   friend auto Fields(base::Of<Action> auto& v) {
@@ -64,7 +64,7 @@ enum class Cause : std::uint8_t {
   kNone = 0,
   kScriptLimit = 1,   // Delayed by sieve.recipients_per_hour.
   kForgedSender = 2,  // Not bounced.
-  // Of Hold::kModerator.
+  // The remaining causes say why a post waits in Hold::kModerator.
   kListLoop = 3,
   kAutomaticPost = 4,
   kSpamPost = 5,

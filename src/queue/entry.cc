@@ -16,13 +16,13 @@ constexpr std::uint8_t kVersion = 1;
 constexpr std::uint8_t kVersionWithMark = 2;
 // Of those whose mark names a ticket, which an older program would ignore.
 constexpr std::uint8_t kVersionWithTicket = 3;
-// Of those with a typed envelope. They all have a mark, which may be empty.
+// The version of entries with a typed envelope. They all have a mark, which may be empty.
 constexpr std::uint8_t kVersionWithTypedEnvelope = 4;
 // Of control entries that name recipients.
 constexpr std::uint8_t kVersionWithRecipients = 2;
 // Of control entries that bring a verdict.
 constexpr std::uint8_t kVersionOfJudgement = 3;
-// Of control entries that replace an archive.
+// The version of control entries that replace an archive.
 constexpr std::uint8_t kVersionOfReplacement = 4;
 // Of outcomes and snapshot pieces that may say that a recipient bounced, or was told of.
 constexpr std::uint8_t kVersionWithNotices = 2;
@@ -34,11 +34,11 @@ constexpr std::uint8_t kVersionWithReleases = 3;
 constexpr std::uint8_t kVersionOfAnswers = 4;
 // Of snapshot pieces that may say that a recipient has follow-ups.
 constexpr std::uint8_t kVersionWithFollowUps = 5;
-// Of outcomes, of the entries that have one with a notice, and of snapshot pieces whose attempts may be typed.
+// The version of outcomes, with or without a notice, and of snapshot pieces whose attempts may be typed.
 constexpr std::uint8_t kVersionOfTypedOutcome = 4;
 constexpr std::uint8_t kVersionOfTypedOutcomeWithNotice = 2;
 constexpr std::uint8_t kVersionOfTypedPiece = 6;
-// Of the attempts of one mail in a snapshot piece, which must fit a record.
+// The limit for the attempts of one mail in a snapshot piece, which must fit a record.
 constexpr std::size_t kSavedAttemptsBytesMax = 200'000;
 // Beside a recipient's state.
 constexpr std::uint8_t kTold = 0x80;

@@ -109,8 +109,8 @@ struct ControlEntry {
   base::WallTime now;
   // Of a release or a removal: only these, if they are held. A release gives the mail its class too. Empty: all.
   std::vector<std::uint32_t> recipients{};
-  std::string fields{};   // Of a judgement: they take the place of mail::Envelope::fields.
-  std::string archive{};  // Of kReplaceArchive: the address that takes the place of those of `recipients`.
+  std::string fields{};   // A judgement's fields, which take the place of mail::Envelope::fields.
+  std::string archive{};  // The address that kReplaceArchive gives to `recipients`.
   // The mail leaves the queue, whoever waits for it.
   bool RemovesMail() const { return operation == Operation::kRemove && recipients.empty(); }
   std::string Encode() const;

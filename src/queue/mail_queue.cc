@@ -17,8 +17,8 @@
 namespace queue {
 namespace {
 
-// Of the attempts, relays and ciphers of all recipients in one outcome: an entry takes 256 KiB, and with them up to a
-// thousand states and the envelope of a notice.
+// The limit for the attempts, relays and ciphers of all recipients in one outcome. An entry takes 256 KiB, and also
+// holds up to a thousand states and the envelope of a notice.
 constexpr std::size_t kOutcomeWordsMax = 176u << 10;
 
 constexpr std::chrono::microseconds kPutOffMin = std::chrono::milliseconds(250);

@@ -106,9 +106,9 @@ struct RecipientOutcome {
   std::string status{};                      // RFC 3463, "5.1.1". Empty: there is none.
   std::string remote_mta{};                  // The host that gave the answer; empty: the words are ours.
   std::string relay{};                       // Who took part in the attempt, with address and port; empty: nobody.
-  std::string cipher{};                      // Of the connection to it; empty: without TLS.
+  std::string cipher{};                      // The cipher towards the relay; empty: without TLS.
   Handover handover = Handover::kDelivered;  // Of kDelivered only.
-  std::optional<Hold> hold{};                // Of kQuarantined only, which needs it.
+  std::optional<Hold> hold{};                // The reason, which only kQuarantined has and needs.
   Cause cause = Cause::kNone;
   Filing filing = Filing::kNone;
   std::string account{};  // See Attempt.
@@ -126,7 +126,7 @@ struct Decision {
   std::uint32_t recipient = 0;                      // Index into the envelope.
   RecipientState state = RecipientState::kWaiting;  // Never kClaimed. From Decide kHeld means: it failed for good.
   base::WallTime next_attempt{};
-  Attempt attempt{};    // Its hold counts only if the state is kHeld.
+  Attempt attempt{};    // The attempt's hold counts only if the state is kHeld.
   bool told = false;    // The notice that is recorded with it speaks of this recipient.
   std::string relay{};  // As in the outcome.
   std::string cipher{};
@@ -327,8 +327,8 @@ class MailQueue final : public replog::StateMachine {
   // Of the same partitions: how long ago the oldest mail was queued that has a recipient in this state, kWaiting (the
   // claimed ones too) or kHeld. Zero: there is none.
   std::chrono::seconds OldestAge(RecipientState state) const;
-  // Of the same partitions: how many recipients are held for a reason, and the oldest mail that has one. Both are
-  // cheap.
+  // Return how many recipients of the partitions that run here are held for a reason, and the oldest mail that has
+  // one. Both calls are cheap.
   std::uint64_t CountHeld(queue::Hold hold) const;
   std::optional<QueuedMail> OldestHeld(queue::Hold hold) const;
   // Its destinations are those of all mail that this node has.
@@ -351,8 +351,8 @@ class MailQueue final : public replog::StateMachine {
   async::Task<base::Result<>> Remove(QueueId id, std::string by = {});
   // Gives these copies of an archive, at least one, to another. Those that wait or have failed are due at once.
   async::Task<base::Result<>> ReplaceArchive(QueueId id, std::vector<std::uint32_t> copies, std::string archive);
-  // Those of these recipients, at least one, that are still held when it is done get the mail no more, except the
-  // archives' copies. Those leave the filter's hold as spam once nobody else is left, unless the mail has a virus.
+  // Drops the given recipients, at least one, if they are still held, but never an archive's copy. Such a copy leaves
+  // the filter's hold as spam once nobody else is left, unless the mail has a virus.
   async::Task<base::Result<>> Drop(QueueId id, std::vector<std::uint32_t> recipients);
   // Queues a digest and notes what it names in one entry, so that no crash sends it twice. All that it names is in this
   // partition. Its body comes from NewNoticeBody().

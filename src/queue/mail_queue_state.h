@@ -35,7 +35,7 @@ class MailQueue::State {
   base::Random random;
   std::array<WaitList, kLaneCount> workers;
   bool serving = false;                                 // Replay is done.
-  std::uint64_t mail_count = 0;                         // Of all partitions.
+  std::uint64_t mail_count = 0;                         // The mails of all partitions.
   std::function<void(mail::Envelope*)> archive_finder;  // May be null.
   std::map<StringId, DestinationCaps> caps;  // As the scheduler has them. Each holds its number in `strings`.
 
@@ -71,7 +71,7 @@ class MailQueue::State {
 
   void SetRetry(const RetrySchedule& retry, std::chrono::seconds delay_notice_after);
 
-  // Nothing: the recipient is not held.
+  // Returns why the recipient is held, or nothing if it is not.
   std::optional<queue::Hold> HoldOf(const RecipientSlot& slot) const;
   // Around every change of a mail, so that totals and schedule follow.
   void CountOut(replog::PartitionId partition, const MailState& mail);

@@ -151,7 +151,7 @@ void ReadSections(std::string_view text, Attempt* attempt) {
       continue;
     }
     if (text.empty()) break;
-    // These two sections may contain braces, and nothing but another section follows them.
+    // The next two sections may contain braces, and nothing but another section follows them.
     const bool is_of_filter = TakePrefix(words::kFilterSection, &text);
     if (!is_of_filter) text.remove_prefix(words::kCalendarSection.size());
     std::string_view section = text.substr(0, FindSection(text));

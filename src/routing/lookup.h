@@ -22,7 +22,7 @@ enum class LookupOf : std::uint8_t {
   // As kRecipient, for those who may see only the address's domain. The aliases and lists of other domains of ours are
   // not followed. They are destinations without an account, and the member "@domain" is "*@domain".
   kOwnDomain,
-  // Of a list: its members are the destinations, and its restriction is there even if anybody may
+  // The members of a list are the destinations, and its restriction is there even if anybody may
   // post. That is the only restriction: a members-only list of another domain is a destination.
   kMembers,
 };

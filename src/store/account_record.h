@@ -49,7 +49,7 @@ base::Result<std::optional<ValueChange>> EditValue(const std::string& name, cons
   return change;
 }
 
-// Of the writers that compete for a record one succeeds in each round, so this many can change it at the same moment.
+// One of the writers that compete for a record succeeds in each round, so this many can change it at the same moment.
 inline constexpr int kRecordUpdateAttemptsMax = 16;
 
 // Read-modify-write: no change of another writer is lost. Borrows `values`, a MailStore or a gateway::Client.

@@ -38,7 +38,7 @@ DomainIdentity IdentityOfDomain(const store::SiteTable& table, std::string_view 
 std::string DomainIdOf(const store::SiteTable& table, std::string_view domain);
 // The names under which its accounts are: two during a rename, sorted.
 std::vector<std::string> NamesOfDomain(const store::SiteTable& table, std::string_view domain);
-// Those names and all earlier ones. Another domain may have got an earlier name since.
+// Returns the domain's present names and all earlier ones. Another domain may have got an earlier name since.
 std::set<std::string> EarlierAndPresentNames(const store::SiteTable& table, std::string_view domain);
 
 }  // namespace accounts

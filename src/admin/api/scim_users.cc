@@ -201,7 +201,7 @@ class ScimUsers final : public ScimResources {
     return profile.is_deprovisioned && IsLocked(listed);
   }
 
-  // Of an account that the actor may not manage, the rest of the API shows only the address, the name and the lock.
+  // The rest of the API shows only the address, the name and the lock of an account that the actor may not manage.
   Task<Result<Profile>> ReadVisibleProfile(store::Account account) {
     ASSIGN_OR_CO_RETURN(Profile profile, co_await accounts::ReadProfile(mail_, account));
     ASSIGN_OR_CO_RETURN(const bool may_manage, co_await accounts::MayManage(access_->site(), actor_->role, account));

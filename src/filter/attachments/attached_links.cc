@@ -46,7 +46,7 @@ constexpr UnreadCause kDecodersInTrouble{0, "was not read, because the decoders 
 struct Origin {
   std::string name;
   bool is_enclosed = false;
-  const MailPart* part = nullptr;  // Of an archive.
+  const MailPart* part = nullptr;  // The attachment, if it is an archive.
 };
 
 // Sorts the attachments, reads pages and calendars, and then has PDFs and images decoded. Borrows the mail.

@@ -73,7 +73,7 @@ class Decoders {
   const base::Clock* clock_;
   std::array<base::Counter*, static_cast<std::size_t>(LastOf(Outcome{})) + 1> outcomes_{};
   base::Counter* repeated_;
-  std::array<base::Histogram*, 3> cpu_seconds_{};  // Of images, PDFs and archives.
+  std::array<base::Histogram*, 3> cpu_seconds_{};  // One each for images, PDFs and archives.
   base::Guarded<DecoderHealth> health_;
   base::Guarded<base::BoundedTable<DecodedFile>> remembered_;  // By digest.
   Workers of_known_clients_;

@@ -42,7 +42,7 @@ inline constexpr std::size_t kTextOutputBytesMax = 4u << 20;
 struct Request {
   static constexpr std::uint8_t kRecordVersion = 1;
   FileFormat format = FileFormat::kImage;
-  bool wants_text = false;  // Of a PDF or an office file. The process then keeps the lowest priority for good.
+  bool wants_text = false;  // Asks for a document's text. The process then keeps the lowest priority for good.
   std::string poppler_folder{};
   friend auto Fields(base::Of<Request> auto& v) { return std::tie(v.format, v.wants_text, v.poppler_folder); }
 };

@@ -20,7 +20,7 @@ inline constexpr std::string_view kGoodSenderReason = "good_sender";
 inline constexpr std::string_view kBadSenderReason = "bad_sender";
 inline constexpr std::string_view kGoodReputationReason = "good_reputation";
 inline constexpr std::string_view kBadReputationReason = "bad_reputation";
-// Its points cancel those of a DMARC failure. The author stays unverified.
+// This reason's points cancel those of a DMARC failure. The author stays unverified.
 inline constexpr std::string_view kTrustedRelayReason = "trusted_relay";
 // A reputation with fewer points, for or against, gives no reason.
 inline constexpr double kReputationPointsMin = 0.5;
@@ -57,10 +57,10 @@ struct SenderFacts {
   bool may_be_forged = false;       // The envelope sender does not speak for the author.
   bool is_sealed = false;           // A trusted ARC sealer has seen the mail pass DMARC.
   bool is_program_excused = false;  // The mail has a program, and its author is proven, sealed or IsUnchecked().
-  bool has_good_record = false;     // Of the proven domain.
+  bool has_good_record = false;     // The proven domain has a good record.
   double points_of_dmarc = 0;       // What one of `relays` cancels.
   std::vector<Relay> relays{};
-  ReputationPoints of_origin{};  // Of the client and the proven domain together.
+  ReputationPoints of_origin{};  // The reputation of the client and the proven domain together.
   ReputationPoints of_domain{};
 
   friend auto Fields(base::Of<SenderFacts> auto& v) {

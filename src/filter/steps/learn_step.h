@@ -13,7 +13,7 @@ namespace filter {
 inline constexpr std::string_view kLikeSpamReason = "looks_like_spam";
 inline constexpr std::string_view kLooksGoodReason = "looks_good";
 
-// It fills Findings::content and Findings::opinions, of which JudgeCopy() makes the reasons.
+// LearnStep fills Findings::content and Findings::opinions, of which JudgeCopy() makes the reasons.
 class LearnStep final : public Step {
  public:
   explicit LearnStep(std::shared_ptr<const SharedClassifier> classifier) : classifier_(std::move(classifier)) {}

@@ -23,7 +23,7 @@ struct SenderDecision {
 struct LabelledState {
   store::Flags flags{};
   bool is_in_inbox = false;
-  bool was_reported = false;  // Its user has called this very message spam before.
+  bool was_reported = false;  // The user has called this very message spam before.
   bool is_released = false;   // From the quarantine.
 };
 

@@ -45,7 +45,7 @@ enum class Origin : std::uint8_t {
   kNotice = 8,            // A bounce, a digest or a warning.
   kPostmasterNotice = 9,  // A bounce that has nobody else to go to. If it fails too, it is held.
   kDmarcReport = 10,
-  kTlsReport = 11,  // It goes out whatever TLS its domain asks for, since it may report a fault there (RFC 8460 §3).
+  kTlsReport = 11,  // A TLS report ignores its domain's TLS policy, since it may report a fault there (RFC 8460 §3).
 };
 inline constexpr Origin kLastOrigin = Origin::kTlsReport;
 std::string_view NameOf(Origin origin);  // In commands and the API.
@@ -68,9 +68,9 @@ struct Recipient {
   // The address of ours that has led to this mailbox: an alias, a list, or what a catch-all takes. Empty: its own.
   std::string sent_to{};
   Role role = Role::kAddressee;
-  // Of Role::kListRest: the members who have no copy yet. Of Role::kListMember: the header fields of only this copy.
+  // The members who have no copy yet (Role::kListRest), or the header fields of only this copy (Role::kListMember).
   std::string list_note{};
-  std::string shard{};  // Of Role::kArchive: the address of the shard that gets the copy. Empty: it is not spread.
+  std::string shard{};  // The address of the shard that gets an archive's copy. Empty: there are no shards.
 
   friend bool operator==(const Recipient&, const Recipient&) = default;
 };

@@ -13,7 +13,7 @@
 namespace mail {
 namespace {
 
-// These stand in the place of ORCPT. No client can give them, because they have spaces.
+// The next marks stand in the place of ORCPT. No client can give them, because they have spaces.
 constexpr std::string_view kPolicyCopyMark = "Copy of sent mail";
 constexpr std::string_view kTeamSentCopyMark = "Sent folder";
 constexpr std::string_view kShardMark = "Archive shard ";  // The address of the shard follows.

@@ -59,7 +59,7 @@ struct ClientFacts {
   bool is_trusted = false;  // It has logged in, its address is trusted, or it speaks LMTP.
   std::string protocol;     // As the Received field names it (RFC 3848).
   mail::Origin origin = mail::Origin::kSmtp;
-  store::AccountId account_id{};  // Of `account`.
+  store::AccountId account_id{};  // The id of `account`.
   std::uint32_t era = 0;          // gateway::Client::era() when the client connected.
   bool marks_spam = false;  // Its own filter marks spam in the header. That counts if ours does not look at the mail.
   // The server itself sends the mail, under a ticket (queue/ticket.h). Only the site's queue honours those.
