@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -20,6 +21,27 @@ namespace {
 
 constexpr std::uint64_t kBlockedHeaderBytesMax = 64u << 10;
 
+// Returns the site's copies, and the other recipients that lead to the same accounts. The courier stores a mail once
+// for an account only if all its recipients have the same verdict, and the site's copy must not have a personal one.
+std::set<std::uint32_t> FindCopiesForSite(const QueuedJudging& judging, const queue::Claim& claim) {
+  std::set<std::uint32_t> copies;
+  std::set<std::string> accounts;
+  for (const std::uint32_t index : claim.recipients) {
+    const mail::Recipient& recipient = claim.envelope.recipients[index];
+    if (!mail::IsCopyForSite(recipient.role)) continue;
+    copies.insert(index);
+    // A copy in a Sent folder or in a shard does not stand in for the one in the account's INBOX.
+    if (recipient.role != mail::Role::kTeamSentCopy && recipient.shard.empty())
+      accounts.insert(judging.account_of(recipient.address));
+  }
+  accounts.erase("");
+  if (accounts.empty()) return copies;
+  for (const std::uint32_t index : claim.recipients) {
+    if (accounts.contains(AccountToJudge(judging, claim.envelope.recipients[index]))) copies.insert(index);
+  }
+  return copies;
+}
+
 // Sorts the recipients of one claim by the verdicts of their copies. Borrows both.
 class CopySorter {
  public:
@@ -31,7 +53,14 @@ class CopySorter {
 
   // Errors: those of reading the mail. The recipients that are left then are in unjudged().
   async::Task<base::Result<>> Run() {
-    for (const std::uint32_t recipient : claim_.recipients) Sort(recipient);
+    const std::set<std::uint32_t> for_site = FindCopiesForSite(*judging_, claim_);
+    for (const std::uint32_t recipient : claim_.recipients) {
+      if (for_site.contains(recipient)) {
+        AddForSite(recipient);
+      } else {
+        Sort(recipient);
+      }
+    }
     if (unjudged_.empty()) co_return base::Result<>();
     const std::string evidence = stored_.Evidence();
     co_return co_await (evidence.empty() ? ApplyBlocklists() : JudgeAccounts(evidence));
@@ -42,32 +71,6 @@ class CopySorter {
     for (const auto& [recipient, account] : std::exchange(unjudged_, {})) AddCommon(recipient, claim_.cls);
   }
 
-  // The courier gives an account one copy only within a part. So the site's copy for an account that is also addressed
-  // joins that recipient's part, unless only one of them is spam.
-  void JoinCopiesOfAddressees() {
-    const std::vector<mail::Recipient>& all = claim_.envelope.recipients;
-    const auto is_for_site = [&all](std::uint32_t index) { return mail::IsCopyForSite(all[index].role); };
-    if (parts_.size() < 2 || std::ranges::none_of(claim_.recipients, is_for_site)) return;
-    std::map<std::string, Parts::value_type*> part_of;
-    for (Parts::value_type& part : parts_) {
-      for (const std::uint32_t index : part.second) {
-        if (!is_for_site(index)) part_of.emplace(AccountToJudge(*judging_, all[index]), &part);
-      }
-    }
-    part_of.erase("");
-    for (Parts::value_type& part : parts_) {
-      std::erase_if(part.second, [&](std::uint32_t index) {
-        if (!is_for_site(index)) return false;
-        const auto own = part_of.find(AccountToJudge(*judging_, {.address = all[index].address}));
-        const bool joins = own != part_of.end() && own->second != &part &&
-                           mail::IsSpamClass(own->second->first.first) == mail::IsSpamClass(part.first.first);
-        if (joins) own->second->second.push_back(index);
-        return joins;
-      });
-    }
-    std::erase_if(parts_, [](const Parts::value_type& part) { return part.second.empty(); });
-  }
-
   const Parts& parts() const { return parts_; }
   const std::vector<std::uint32_t>& quarantined() const { return quarantined_; }
   const std::map<std::uint32_t, std::string>& unjudged() const { return unjudged_; }
@@ -75,11 +78,6 @@ class CopySorter {
  private:
   void Sort(std::uint32_t index) {
     const mail::Recipient& recipient = claim_.envelope.recipients[index];
-    if (mail::IsCopyForSite(recipient.role)) {
-      // No user's block or training moves such a copy to Junk.
-      const bool is_lifted = common_ && claim_.cls == mail::Class::kSuspect && !mail::IsSpamClass(common_->cls);
-      return AddCommon(index, is_lifted ? common_->cls : claim_.cls);
-    }
     if (stored_.is_for_all()) return AddShared(index);
     std::string account = AccountToJudge(*judging_, recipient);
     const mail::OwnVerdict* own = account.empty() ? nullptr : stored_.Find(account);
@@ -144,6 +142,12 @@ class CopySorter {
     if (common_->cls == mail::Class::kHeld && mail::HasOwnVerdict(recipient.role) && !IsReleased(index))
       return quarantined_.push_back(index);
     AddCommon(index, common_->cls);
+  }
+
+  // No user's block or training moves such a copy to Junk.
+  void AddForSite(std::uint32_t recipient) {
+    const bool is_lifted = common_ && claim_.cls == mail::Class::kSuspect && !mail::IsSpamClass(common_->cls);
+    AddCommon(recipient, is_lifted ? common_->cls : claim_.cls);
   }
 
   void AddCommon(std::uint32_t recipient, mail::Class cls) {
@@ -224,7 +228,6 @@ async::Task<void> DeliverInParts(const QueuedJudging* judging, Courier* courier,
                          .status = "5.7.1",
                          .hold = queue::Hold::kFilter});
   }
-  sorter.JoinCopiesOfAddressees();
   for (const auto& [verdict, recipients] : sorter.parts()) {
     queue::Claim part = claim;
     part.cls = verdict.first;
