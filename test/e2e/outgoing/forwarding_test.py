@@ -129,7 +129,9 @@ class Forwarding(unittest.TestCase):
         node.run("user", "add", "cy@example.test", "--no-password")
         node.run("forwarding", "set", "cy@example.test", "who@far.test", "--no-copy")
         node.run("list", "add", "club@example.test", "who@far.test")
-        for address in ("info@example.test", "cy@example.test", "club@example.test"):
+        node.run("list", "add", "talk@example.test", "who@far.test", "--list-fields")
+        node.run("list", "add", "news@example.test", "who@far.test", "--moderation", "non-members", "--sender", "clerk@bank.test")
+        for address in (f"{name}@example.test" for name in ("info", "cy", "club", "talk", "news")):
             self.assertEqual(say(node, "clerk@bank.test", address, TEXT.format("statement").replace(ANN, "clerk@bank.test")), 250)
             taken = self.next_mail()
             mail = email.message_from_bytes(taken.text)
