@@ -171,6 +171,7 @@ posthorn_e2e(console_mail_pages console/mail_pages_test.py MODULES ${console} ad
 posthorn_e2e(console_pages console/pages_test.py MODULES ${console} web/src/styles web/texts web/static)
 posthorn_e2e(console_login_policy console/login_policy_test.py MODULES ${console} accounts/login)
 posthorn_e2e(console_people console/people_test.py MODULES ${console} console admin/accounts)
+posthorn_e2e(console_dns_lists console/dns_lists_test.py MODULES ${console} filter/dnsbl)
 posthorn_e2e(console_footers console/footers_test.py MODULES ${console} accounts)
 posthorn_e2e(console_policy console/policy_test.py MODULES ${console} accounts)
 posthorn_e2e(console_refresh console/refresh_test.py MODULES ${console})

@@ -16,6 +16,7 @@
 #include "accounts/alias_warnings.h"
 #include "accounts/aliases.h"
 #include "accounts/outbox.h"
+#include "admin/commands/dns_list_commands.h"
 #include "admin/control/forwarded_commands.h"
 #include "admin/control/json_values.h"
 #include "admin/node_metrics.h"
@@ -43,6 +44,7 @@
 #include "node/dav/dav_service.h"
 #include "node/dns/dns_records.h"
 #include "node/filter/campaigns.h"
+#include "node/filter/dnsbl.h"
 #include "node/filter/filter_check.h"
 #include "node/filter/known_senders.h"
 #include "node/filter/mail_filter.h"
@@ -169,6 +171,7 @@ async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts
   if (auto note = parts->masked_clients.Note()) notes.push_back({"smtp.listen", *std::move(note)});
   if (parts->outgoing != nullptr && !parts->outgoing->why_no_dane().empty() && SmarthostOf(parts->config).empty())
     notes.push_back({"deliver.dane", parts->outgoing->why_no_dane()});
+  if (auto note = NoteOnMissingDnsLists(*parts)) notes.push_back({"filter.dns_lists", *std::move(note)});
   std::ranges::move(BackupNotes(*parts), std::back_inserter(notes));
   if (auto nested = co_await accounts::NotesOnNestedLists(parts->accounts->site())) {
     for (std::string& text : *nested) notes.push_back({"lists", std::move(text)});
@@ -304,6 +307,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
   MakeSearchIndex(parts);
   AddAcmeCommands(parts);
   AddFilterCheck(parts);
+  admin::AddDnsListCommands(parts->accounts->site(), parts->dns_list_monitor.get(), parts->commands->table());
   if (parts->recipient_checks) parts->recipient_checks->AddCommands(parts->commands->table());
   AddSharedConfigCommands(parts);
   parts->cluster_commands =

@@ -13,7 +13,7 @@ namespace {
 
 struct TestEntries {
   std::string unlisted;
-  std::array<std::string, 2> listed;  // One of them is enough.
+  std::vector<std::string> listed;  // One of them is enough.
 };
 
 TestEntries TestEntriesOf(ListKind kind, std::string_view zone) {
@@ -21,9 +21,10 @@ TestEntries TestEntriesOf(ListKind kind, std::string_view zone) {
     // The second is ::ffff:7f00:2, for lists that have IPv6 addresses only.
     return {"1.0.0.127", {"2.0.0.127", "2.0.0.0.0.0.f.7.f.f.f.f.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0"}};
   }
-  // SURBL and URIBL document a test entry below their own domain: test.surbl.org, test.uribl.com.
+  // SURBL and URIBL document a test entry below their own domain: test.surbl.org, test.uribl.com. The last one
+  // is Spam Eating Monkey's.
   while (std::ranges::count(zone, '.') >= 2) zone.remove_prefix(zone.find('.') + 1);
-  return {"invalid", {"test", fmt::format("test.{}", zone)}};
+  return {"invalid", {"test", fmt::format("test.{}", zone), "_dnsbl_.test"}};
 }
 
 // Spamhaus refuses with 127.255.255.x, dnswl.org with 127.0.0.255, SURBL and URIBL with 127.0.0.1. In some lists of
@@ -48,8 +49,7 @@ std::string_view AdviceOn(ListState state) {
       return "lacks its test entry (RFC 5782); check its name, and that the DNS server is no public resolver and "
              "does not drop answers in 127.0.0.0/8";
     case ListState::kListsEverything:
-      return "lists an address that must never be listed (RFC 5782), so it has probably shut down; remove it from the "
-             "configuration";
+      return "lists an address that must never be listed (RFC 5782), so it has probably shut down; stop using it";
     case ListState::kUntested:
     case ListState::kWorking:
       break;
@@ -91,6 +91,12 @@ async::Task<std::vector<DnsList::Hit>> DnsList::LookUp(net::Resolver* resolver, 
   const Answer answer = co_await Query(resolver, std::move(subject));
   // A quota can run out between two tests, and the answers to these may come from a cache.
   if (answer.is_refusal) Record(ListState::kRefused);
+  if (!answer.codes.empty()) {
+    // A list can begin to list everything between two tests. The resolver usually has this answer in its cache.
+    const Answer unlisted = co_await Query(resolver, TestEntriesOf(kind_, zone_).unlisted);
+    if (unlisted.is_refusal) Record(ListState::kRefused);
+    if (!unlisted.codes.empty()) Record(ListState::kListsEverything);
+  }
   const ListState now = state();
   std::vector<Hit> hits;
   for (const ListEntry& entry : entries_) {

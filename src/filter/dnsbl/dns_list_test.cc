@@ -54,7 +54,8 @@ TEST_F(DnsListTest, GivesThePointsOfEachEntryWhoseCodesMatchWithOneQuery) {
   EXPECT_THAT(PointsFor("good"), ElementsAre(-2, 1));
   EXPECT_THAT(PointsFor("parked"), IsEmpty());
   EXPECT_THAT(resolver_.asked(), ElementsAre("A 1.0.0.127.k7.rep.test", "A 2.0.0.127.k7.rep.test", "A bad.k7.rep.test",
-                                             "A good.k7.rep.test", "A parked.k7.rep.test"));
+                                             "A 1.0.0.127.k7.rep.test", "A good.k7.rep.test", "A 1.0.0.127.k7.rep.test",
+                                             "A parked.k7.rep.test"));
 }
 
 TEST_F(DnsListTest, GivesPointsOnlyIfItsTestEntriesAreRight) {
@@ -114,6 +115,16 @@ TEST_F(DnsListTest, ThatRefusesALookupIsNotQueriedUntilItPassesATest) {
   EXPECT_THAT(PointsFor("2.0.0.127"), ElementsAre(3));
 }
 
+TEST_F(DnsListTest, ThatBeginsToListEverythingBetweenTwoTestsGivesNoPoints) {
+  Configure({"bl.test 3"});
+  dns_.AddIp("2.0.0.127.bl.test", "127.0.0.2");
+  EXPECT_EQ(RunTest(), ListState::kWorking);
+  dns_.AddIp("1.0.0.127.bl.test", "127.0.0.2");
+  dns_.AddIp("innocent.bl.test", "127.0.0.2");
+  EXPECT_THAT(PointsFor("innocent"), IsEmpty());
+  EXPECT_EQ(list_->state(), ListState::kListsEverything);
+}
+
 TEST_F(DnsListTest, ThatWorksSurvivesOneTestWithoutAnAnswer) {
   Configure({"bl.test 3"});
   dns_.AddIp("2.0.0.127.bl.test", "127.0.0.2");
@@ -131,7 +142,7 @@ TEST_F(DnsListTest, IsTestedAgainAndAgainWithoutAnyMail) {
   monitor.Start(&resolver_);
   Configure({"bl.test 3"});
   dns_.AddIp("2.0.0.127.bl.test", "127.0.0.2");
-  monitor.SetLists({list_});
+  monitor.SetLists({list_}, {});
   RunUntil(ListState::kWorking);
   dns_.Fail("1.0.0.127.bl.test", net::DnsType::kA);
   RunUntil(ListState::kNoAnswer);

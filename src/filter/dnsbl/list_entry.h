@@ -16,6 +16,14 @@ enum class ListKind : std::uint8_t {
   kDomains,    // RHSBL and URIBL (RFC 5782 §3).
 };
 
+// Returns the key of the configuration that has the lists of this kind.
+inline std::string ConfigKeyOf(ListKind kind) {
+  return kind == ListKind::kAddresses ? "filter.dns_lists" : "filter.dns_domain_lists";
+}
+
+// The fact that a listing reports. Lists draw on the same spam, so a second listing for one cause proves little.
+enum class Cause : std::uint8_t { kSpamSource, kGoodSource, kSpamDomain, kYoungDomain };
+
 struct ListEntry {
   std::string key_name{};              // Of the secret key that goes before the zone; empty: none does.
   std::string zone{};                  // May have a secret key in it, so only PublicName() is ever shown.
@@ -23,6 +31,7 @@ struct ListEntry {
   double points = 0;
   bool checks_links = true;  // These two are of ListKind::kDomains.
   bool checks_senders = true;
+  std::optional<Cause> cause{};  // Without one, its points add to those of all other entries.
 
   // "[{KEY_NAME}.]ZONE[=CODES] POINTS", or with Postfix's "*" before the points. For domains "links" or "senders" may
   // follow. Errors: kInvalid, a sentence that quotes nothing of the text.

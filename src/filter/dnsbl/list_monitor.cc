@@ -27,8 +27,10 @@ void ListMonitor::AddMetrics(base::MetricsRegistry* registry) const {
   }
 }
 
-void ListMonitor::SetLists(Lists lists) {
-  lists_ = std::move(lists);
+void ListMonitor::SetLists(Lists configured, AcceptedOffers accepted) {
+  configured_ = std::move(configured);
+  accepted_ = std::move(accepted);
+  lists_ = AddAcceptedLists(configured_, accepted_);
   replaced_.NotifyAll();
 }
 
@@ -38,7 +40,7 @@ async::Task<void> ListMonitor::TestLoop(net::Resolver* resolver) {
     std::vector<async::Task<void>> tests;
     for (const auto& list : tested) tests.push_back(list->Test(resolver));
     co_await async::SideBySide(std::move(tests));
-    if (tested != lists_) continue;  // A reload came meanwhile.
+    if (tested != lists_) continue;  // They were replaced meanwhile.
     co_await replaced_.WaitFor(CountIn(ListState::kNoAnswer, lists_) > 0 ? intervals_.after_no_answer
                                                                          : intervals_.usual);
   }

@@ -29,14 +29,19 @@ class ListMonitor {
   void Start(net::Resolver* resolver) { testing_.Spawn(TestLoop(resolver)); }
   async::Task<void> Stop() { return testing_.Stop(); }
 
+  // All lists in use: the configured ones, and those of the accepted offers.
   const Lists& lists() const { return lists_; }
-  // They are tested at once.
-  void SetLists(Lists lists);
+  const Lists& configured() const { return configured_; }
+  const AcceptedOffers& accepted() const { return accepted_; }
+  // The lists are tested at once.
+  void SetLists(Lists configured, AcceptedOffers accepted);
 
  private:
   async::Task<void> TestLoop(net::Resolver* resolver);
 
   const MonitorIntervals intervals_;
+  Lists configured_;
+  AcceptedOffers accepted_;
   Lists lists_;
   async::Notifier replaced_;
   async::TaskGroup testing_;

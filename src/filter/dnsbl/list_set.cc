@@ -45,6 +45,7 @@ base::Result<std::vector<ListEntry>> ParseEntries(std::span<const std::string> t
   for (const std::string& text : texts) {
     auto entry = ListEntry::Parse(text, kind);
     if (!entry) return std::move(entry).error().In(fmt::format("entry {}", entries.size() + 1));
+    entry->cause = CauseOfOfferedEntry(text);
     entries.push_back(*std::move(entry));
   }
   return entries;
@@ -67,6 +68,30 @@ base::Result<Lists> MakeLists(std::span<const std::string> texts, ListKind kind,
   Lists lists;
   for (auto& [zone, of_zone] : by_zone) lists.push_back(std::make_shared<DnsList>(kind, zone, std::move(of_zone)));
   return lists;
+}
+
+Lists ListsOfKind(Lists lists, ListKind kind) {
+  std::erase_if(lists, [kind](const auto& list) { return list->kind() != kind; });
+  return lists;
+}
+
+std::shared_ptr<DnsList> FindList(const Lists& lists, const OfferedZone& zone) {
+  const std::string name = zone.Entry().zone;
+  const auto found = std::ranges::find_if(
+      lists, [&](const auto& list) { return list->kind() == zone.kind && list->entries().front().zone == name; });
+  return found == lists.end() ? nullptr : *found;
+}
+
+Lists AddAcceptedLists(Lists configured, const AcceptedOffers& accepted) {
+  for (const Offer& offer : Offers()) {
+    if (std::ranges::count(accepted.names, offer.name) == 0) continue;
+    for (const OfferedZone& zone : offer.zones) {
+      if (FindList(configured, zone) != nullptr) continue;
+      const ListEntry entry = zone.Entry();
+      configured.push_back(std::make_shared<DnsList>(zone.kind, entry.zone, std::vector{entry}));
+    }
+  }
+  return configured;
 }
 
 }  // namespace filter::dnsbl

@@ -10,6 +10,7 @@
 
 #include "base/result.h"
 #include "filter/dnsbl/dns_list.h"
+#include "filter/dnsbl/offers.h"
 
 namespace filter::dnsbl {
 
@@ -27,5 +28,12 @@ base::Result<std::vector<ListEntry>> ParseEntries(std::span<const std::string> t
 // One list a zone, so that entries which differ in their codes share their queries. Errors: those of ParseEntries();
 // kNotFound (`keys` lacks one).
 base::Result<Lists> MakeLists(std::span<const std::string> texts, ListKind kind, const Keys& keys);
+
+Lists ListsOfKind(Lists lists, ListKind kind);
+// Returns the list of that zone, whatever its entries, or null.
+std::shared_ptr<DnsList> FindList(const Lists& lists, const OfferedZone& zone);
+
+// Returns `configured` and the lists of the accepted offers. A zone that is configured keeps its entries.
+Lists AddAcceptedLists(Lists configured, const AcceptedOffers& accepted);
 
 }  // namespace filter::dnsbl

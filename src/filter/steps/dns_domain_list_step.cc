@@ -11,6 +11,7 @@
 #include "async/side_by_side.h"
 #include "filter/sender/dmarc/authors.h"
 #include "filter/signals/redirect.h"
+#include "filter/steps/listings.h"
 #include "mail/address/address.h"
 #include "mail/address/registrable_domain.h"
 
@@ -25,12 +26,11 @@ struct Use {
 };
 using Domains = std::map<std::string, Use>;
 
-// The lookups of one mail in one list.
+// The lookups of one mail.
 struct Lookups {
-  dnsbl::DnsList* list;
   net::Resolver* resolver;
-  Findings* findings;
-  std::set<const dnsbl::ListEntry*> counted{};
+  Listings listings;
+  Domains domains{};
 };
 
 // Empty for an IP address, and for what is no name below a public suffix.
@@ -70,33 +70,41 @@ void AddLinkDomains(const Mail& mail, bool is_attached, Domains* domains) {
   }
 }
 
-// Adds its reasons at once, so that they count even if other lookups time out.
-async::Task<void> LookUpDomain(Lookups* lookups, std::string domain, Use use) {
-  const auto hits = co_await lookups->list->LookUp(lookups->resolver, domain);
+bool IsCheckedBy(const dnsbl::ListEntry& entry, const Use& use) {
+  return (use.is_sender && entry.checks_senders) || (use.is_link && entry.checks_links);
+}
+
+async::Task<void> LookUpDomain(Lookups* lookups, dnsbl::DnsList* list, std::string domain, Use use) {
+  const auto hits = co_await list->LookUp(lookups->resolver, domain);
   for (const auto& [entry, code] : hits) {
+    if (!IsCheckedBy(*entry, use)) continue;
     const bool is_for_sender = use.is_sender && entry->checks_senders;
-    const bool is_for_link = use.is_link && entry->checks_links;
-    if ((!is_for_sender && !is_for_link) || !lookups->counted.insert(entry).second) continue;
     const std::string place = is_for_sender || use.attachment.empty() ? "" : fmt::format(" of \"{}\"", use.attachment);
-    lookups->findings->Add("dns_domain_list", entry->points,
-                           fmt::format("{} domain {}{} is in {} as {}", is_for_sender ? "sender" : "link", domain,
-                                       place, lookups->list->public_name(), dnsbl::ToString(code)));
+    lookups->listings.Add(entry, fmt::format("{} domain {}{} is in {} as {}", is_for_sender ? "sender" : "link", domain,
+                                             place, list->public_name(), dnsbl::ToString(code)));
   }
+}
+
+// A list learns only the domains that one of its entries checks.
+async::Task<void> LookUpDomains(Lookups* lookups, dnsbl::DnsList* list) {
+  if (!co_await list->IsUsable(lookups->resolver)) co_return;
+  std::vector<async::Task<void>> tasks;
+  for (const auto& [domain, use] : lookups->domains) {
+    const auto checks_it = [&use](const dnsbl::ListEntry& entry) { return IsCheckedBy(entry, use); };
+    if (std::ranges::any_of(list->entries(), checks_it)) tasks.push_back(LookUpDomain(lookups, list, domain, use));
+  }
+  co_await async::SideBySide(std::move(tasks));
 }
 
 }  // namespace
 
 async::Task<void> DnsDomainListStep::Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const {
-  if (!co_await list_->IsUsable(resolver)) co_return;
-  Domains domains;
-  if (std::ranges::any_of(list_->entries(), &dnsbl::ListEntry::checks_senders)) AddSenderDomains(*mail, &domains);
-  if (std::ranges::any_of(list_->entries(), &dnsbl::ListEntry::checks_links)) {
-    // Each with a limit of its own, so that neither can push out the other.
-    for (const bool is_attached : {false, true}) AddLinkDomains(*mail, is_attached, &domains);
-  }
-  Lookups lookups{.list = list_.get(), .resolver = resolver, .findings = findings};
+  Lookups lookups{.resolver = resolver, .listings = Listings("dns_domain_list", findings)};
+  AddSenderDomains(*mail, &lookups.domains);
+  // Each with a limit of its own, so that neither can push out the other.
+  for (const bool is_attached : {false, true}) AddLinkDomains(*mail, is_attached, &lookups.domains);
   std::vector<async::Task<void>> tasks;
-  for (const auto& [domain, use] : domains) tasks.push_back(LookUpDomain(&lookups, domain, use));
+  for (const auto& list : lists_) tasks.push_back(LookUpDomains(&lookups, list.get()));
   co_await async::SideBySide(std::move(tasks));
 }
 

@@ -1,24 +1,23 @@
-// DnsDomainListStep: looks up the domains of a mail's senders (RHSBL) and of its links (URIBL) in a DNS list.
+// DnsDomainListStep: looks up the domains of a mail's senders (RHSBL) and of its links (URIBL) in DNS lists.
 #pragma once
 
 #include <cstddef>
-#include <memory>
 #include <string_view>
 #include <utility>
 
-#include "filter/dnsbl/dns_list.h"
+#include "filter/dnsbl/list_set.h"
 #include "filter/step.h"
 
 namespace filter {
 
-// Each registrable domain is looked up once, all at the same time. An entry of the list gives its points once a mail,
+// Each registrable domain is looked up once in each list, all at the same time. An entry gives its points once a mail,
 // however many domains it has.
 class DnsDomainListStep final : public Step {
  public:
   // Beside those of the envelope sender and the authors, which are five at most.
   static constexpr std::size_t kLinkDomainsMax = 20;
 
-  explicit DnsDomainListStep(std::shared_ptr<dnsbl::DnsList> list) : list_(std::move(list)) {}
+  explicit DnsDomainListStep(dnsbl::Lists lists) : lists_(std::move(lists)) {}
 
   std::string_view name() const override { return "dns_list"; }
   Phase phase() const override { return Phase::kContent; }
@@ -26,7 +25,7 @@ class DnsDomainListStep final : public Step {
   async::Task<void> Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const override;
 
  private:
-  std::shared_ptr<dnsbl::DnsList> list_;  // See dnsbl::Lists.
+  dnsbl::Lists lists_;
 };
 
 }  // namespace filter

@@ -1,11 +1,10 @@
 // What the DNS says of the client's address: its name, and the lists that it stands in.
 #pragma once
 
-#include <memory>
 #include <string_view>
 #include <utility>
 
-#include "filter/dnsbl/dns_list.h"
+#include "filter/dnsbl/list_set.h"
 #include "filter/step.h"
 
 namespace filter {
@@ -20,10 +19,10 @@ class ReverseDnsStep final : public Step {
   async::Task<void> Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const override;
 };
 
-// Looks the client's address up in a list of spammers, or, with points below 0, of good senders.
+// Looks the client's address up in lists of spammers, or, with points below 0, of good senders, all at once.
 class AddressListStep final : public Step {
  public:
-  explicit AddressListStep(std::shared_ptr<dnsbl::DnsList> list) : list_(std::move(list)) {}
+  explicit AddressListStep(dnsbl::Lists lists) : lists_(std::move(lists)) {}
 
   std::string_view name() const override { return "dns_list"; }
   Phase phase() const override { return Phase::kEnvelope; }
@@ -32,7 +31,7 @@ class AddressListStep final : public Step {
   async::Task<void> Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const override;
 
  private:
-  std::shared_ptr<dnsbl::DnsList> list_;  // See dnsbl::Lists.
+  dnsbl::Lists lists_;
 };
 
 }  // namespace filter

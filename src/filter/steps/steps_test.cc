@@ -263,7 +263,7 @@ TEST(ReverseDnsStep, WantsANameWhoseAddressIsTheClients) {
 
 TEST(AddressListStep, GivesThePointsOfAListAndHidesItsKey) {
   const std::vector<std::string> entries = {"k7secretk7secret.bl.test 3"};
-  const AddressListStep step(dnsbl::MakeLists(entries, dnsbl::ListKind::kAddresses, {}).value().at(0));
+  const AddressListStep step(dnsbl::MakeLists(entries, dnsbl::ListKind::kAddresses, {}).value());
   net::DnsTable dns;
   dns.AddIp("2.0.0.127.k7secretk7secret.bl.test", "127.0.0.2");
   EXPECT_EQ(Names(Look(step, OrderlyMail(), dns)), "");
@@ -272,6 +272,21 @@ TEST(AddressListStep, GivesThePointsOfAListAndHidesItsKey) {
   ASSERT_EQ(Names(findings), "dns_list");
   EXPECT_EQ(findings.reasons.front().weight, 3);
   EXPECT_EQ(findings.reasons.front().detail, "192.0.2.7 is in KEY.bl.test as 127.0.0.4");
+}
+
+TEST(AddressListStep, CountsOfferedListsOfOneCauseOnceAndAddsTheOperatorsOwn) {
+  net::DnsTable dns;
+  for (const std::string zone : {"bl.spamcop.net", "zen.spamhaus.org", "list.dnswl.org", "a.test", "b.test"}) {
+    for (const std::string subject : {"2.0.0.127.", "7.2.0.192."}) dns.AddIp(subject + zone, "127.0.0.2");
+  }
+  // The first is as setup writes it.
+  const std::vector<std::string> entries = {"bl.spamcop.net=127.0.0.2 2", "a.test 1", "b.test 1"};
+  const dnsbl::Lists lists = dnsbl::AddAcceptedLists(dnsbl::MakeLists(entries, dnsbl::ListKind::kAddresses, {}).value(),
+                                                     {.names = {"spamhaus", "dnswl"}});
+  const Findings findings = Look(AddressListStep(ListsOfKind(lists, dnsbl::ListKind::kAddresses)), OrderlyMail(), dns);
+  std::vector<double> points;
+  for (const mail::Reason& reason : findings.reasons) points.push_back(reason.weight);
+  EXPECT_THAT(points, ::testing::UnorderedElementsAre(5, -2, 1, 1));
 }
 
 }  // namespace

@@ -45,6 +45,7 @@
 #include "node/backup/carry_over.h"
 #include "node/config/settings.h"
 #include "node/console/console_service.h"
+#include "node/filter/dnsbl.h"
 #include "node/node_parts.h"
 #include "node/public/public_site.h"
 #include "node/storage/kept_state.h"
@@ -435,6 +436,7 @@ Task<void> AccountService::Spread(std::uint64_t revision) {
 admin::Answer AccountService::AwaitTable(admin::op::NodeAwaitTable request) {
   if (parts_->router != nullptr && !co_await parts_->router->site_lease().AwaitRevision(request.revision))
     co_return base::Error(base::Errc::kTimeout, "this node's site table is behind");
+  FollowAcceptedDnsLists(parts_);
   co_await domains_.Read();
   co_return json::object();
 }
@@ -459,6 +461,7 @@ Task<void> AccountService::RecheckAllSessionsLater() {
 Task<void> AccountService::FollowDomains() {
   for (;;) {
     co_await async::Sleep(std::chrono::seconds(1));
+    FollowAcceptedDnsLists(parts_);
     co_await domains_.Follow();
   }
 }

@@ -168,8 +168,9 @@ void ChangeSettings(Node::Parts* parts, const NodeConfig& config) {
 async::Task<base::Result<ConfigChanges>> PutInForce(Node::Parts* parts, NodeConfig next) {
   ConfigChanges changes = CompareConfigs(parts->config, next);
   CO_RETURN_IF_ERROR(co_await parts->reloader.Run(changes.effective));
-  co_await parts->session_threads.Update();
+  // Before the next pause, in which what follows the site table would put the old configuration back in force.
   parts->config = changes.effective;
+  co_await parts->session_threads.Update();
   co_await parts->queue->RouteAnew();
   base::LogInfo("reloaded", {{"changed", fmt::format("{}", fmt::join(changes.applied, ","))}});
   co_return changes;

@@ -129,12 +129,11 @@ filter::Rules FilterKeys::Rules(FilterKnowledge knowledge) const {
   rules.steps.push_back(std::make_shared<filter::SpfStep>(hostname));
   rules.steps.push_back(std::make_shared<filter::DkimStep>());
   rules.steps.push_back(std::make_shared<filter::DmarcStep>());
-  for (const auto& list : knowledge.dns_lists) {
-    if (list->kind() == filter::dnsbl::ListKind::kAddresses) {
-      rules.steps.push_back(std::make_shared<filter::AddressListStep>(list));
-    } else {
-      rules.steps.push_back(std::make_shared<filter::DnsDomainListStep>(list));
-    }
+  if (auto lists = ListsOfKind(knowledge.dns_lists, filter::dnsbl::ListKind::kAddresses); !lists.empty()) {
+    rules.steps.push_back(std::make_shared<filter::AddressListStep>(std::move(lists)));
+  }
+  if (auto lists = ListsOfKind(knowledge.dns_lists, filter::dnsbl::ListKind::kDomains); !lists.empty()) {
+    rules.steps.push_back(std::make_shared<filter::DnsDomainListStep>(std::move(lists)));
   }
   if (knowledge.classifier != nullptr) {
     rules.steps.push_back(std::make_shared<filter::LearnStep>(std::move(knowledge.classifier)));

@@ -210,7 +210,7 @@ class SetupTest(Folder):
     def test_offers_dns_lists_with_their_terms(self):
         asked = self.set_up("--no-start", stdin="\n256MiB\n\n\nyes\nspamhaus, dnswl\n")
         self.assertEqual(asked.returncode, 0, asked.stdout + asked.stderr)
-        for said in ("Free for non-commercial use", "https://www.dnswl.org/", 'write "none", or some of'):
+        for said in ("Free for non-commercial use", "https://www.dnswl.org/", "It sees the domains of links", 'write "all", or some of'):
             self.assertIn(said, asked.stdout)
         self.assertRegex(self.read(), r'(?s)dns_lists = .*"zen\.spamhaus\.org=.*"list\.dnswl\.org=.*dns_domain_lists = .*"dbl\.spamhaus\.org=')
         self.assertEqual(self.set_up("--no-start", "--dns-lists", "none").returncode, 0)

@@ -10,6 +10,7 @@ import { Loaded } from "../ui/states";
 import { Table } from "../ui/table";
 import { reasonText } from "../user/quarantined";
 import { SenderLists } from "../user/senders";
+import { DnsListsCard } from "./filter_dns_lists";
 import { FilterModelCard } from "./filter_model";
 
 const withShare = (count: number, all: number) =>
@@ -68,6 +69,7 @@ export function FilterPage() {
         )}
       </Loaded>
       {hasRole("admin") && <FilterModelCard />}
+      {hasRole("admin") && <DnsListsCard />}
       {hasRole("admin") && <SenderLists />}
     </Page>
   );

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "admin/queue/queue_json.h"
+#include "app/cli/filter/dnsbl.h"
 #include "app/cli/filter/mail_files.h"
 #include "app/cli/filter/model.h"
 #include "app/cli/subcommands.h"
@@ -204,7 +205,7 @@ Subcommand FilterSubcommand() {
        "the [filter] table of the configuration applies, if there is one.\n"
        "{}\n  posthorn queue cat 80000001-2a | posthorn filter check -\n"
        "Exit codes: 0 all were scored, 1 a file is unreadable or is not a message."},
-      FilterReplaySubcommand(), FilterLearnSubcommand()};
+      FilterReplaySubcommand(), FilterLearnSubcommand(), FilterDnsblSubcommand()};
   AppendModelSubcommands(&commands);
   AppendSenderSubcommands(&commands);
   AppendFloodSubcommands(&commands);

@@ -147,11 +147,12 @@ Result<> AskForSmarthost(const Questions& questions, const SetupOptions& given, 
 
 Result<> AskForDnsLists(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
   if (given.dns_lists.empty()) questions.Introduce(DnsListOffers());
-  ASSIGN_OR_RETURN(answers->dns_lists, questions.Ask({.text = "DNSBLs whose terms you accept, comma-separated",
-                                                      .proposal = answers->dns_lists,
-                                                      .given = given.dns_lists,
-                                                      .may_be_none = true,
-                                                      .check = CheckDnsListChoice}));
+  ASSIGN_OR_RETURN(answers->dns_lists,
+                   questions.Ask({.text = "DNSBLs whose terms you accept: all, or names with commas",
+                                  .proposal = answers->dns_lists,
+                                  .given = given.dns_lists,
+                                  .may_be_none = true,
+                                  .check = CheckDnsListChoice}));
   return {};
 }
 

@@ -21,7 +21,7 @@ struct SetupAnswers {
   std::string smarthost;  // As in deliver.routes: "smtp:relay.example.org:587".
   std::string smarthost_user;
   std::string smarthost_password_file;
-  std::string dns_lists;       // A choice of commands_setup_dns_lists.h: "spamhaus,dnswl".
+  std::string dns_lists;       // A choice of dns_lists.h: "spamhaus,dnswl".
   std::string acme_directory;  // The operator has agreed to the terms of this CA.
   bool has_ipv6 = true;        // The machine; without it "[::]" is no address.
   bool suggests_colleagues = false;

@@ -92,7 +92,8 @@ TEST(ReadAnswers, KnowsWhatNobodyHasEdited) {
   with_login.smarthost_user = "you";
   with_login.smarthost_password_file = "/etc/posthorn/smarthost";
   with_login.has_ipv6 = false;
-  with_login.dns_lists = "spamhaus,dnswl";
+  with_login.dns_lists = CheckDnsListChoice("all").value();
+  all.dns_lists = "surbl,sem-fresh";
   for (const SetupAnswers& answers : {Answers(), all, with_login}) {
     const std::string config = ComposeConfig(answers);
     EXPECT_EQ(ReadAnswers(config), answers);

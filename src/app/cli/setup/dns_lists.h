@@ -10,7 +10,7 @@
 namespace app {
 
 // What each list is and on which terms it may be used, in lines for a terminal.
-std::string_view DnsListOffers();
+std::string DnsListOffers();
 
 // A choice is the names of lists with commas between them, in the order of the offers: "spamhaus,dnswl". This makes one
 // of what was typed. Errors: kInvalid, with what to type.

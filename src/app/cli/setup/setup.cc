@@ -25,6 +25,7 @@
 #include "app/cli/setup/machine.h"
 #include "app/cli/text.h"
 #include "backup/target/address.h"
+#include "filter/dnsbl/offers.h"
 #include "mail/address/address.h"
 #include "mail/address/address_domain.h"
 #include "mail/address/spam_trap.h"
@@ -114,7 +115,7 @@ SetupSubcommand::SetupSubcommand(CLI::App* root, Invocation* invocation) : invoc
 void SetupSubcommand::AddOptions(CLI::App* command) {
   command->add_option("ADDRESS", account_, "The first account: name@domain. It also gets mail to postmaster and root")
       ->type_name("");
-  const auto text = [command](const char* name, std::string* value, const char* meaning, const char* type) {
+  const auto text = [command](const char* name, std::string* value, const std::string& meaning, const char* type) {
     command->add_option(name, *value, meaning)->type_name(type);
   };
   text("--hostname", &given_.hostname, "The fully qualified host name of this server", "NAME");
@@ -135,7 +136,7 @@ void SetupSubcommand::AddOptions(CLI::App* command) {
   text("--smarthost-password-file", &given_.smarthost_password_file,
        "File whose first line is the password at the relay host", "FILE");
   text("--dns-lists", &given_.dns_lists,
-       "DNSBLs to use, whose terms you accept: any of spamhaus,spamcop,dnswl, or none", "NAMES");
+       "DNSBLs whose terms you accept: all, none, or some of " + filter::dnsbl::OfferNames(), "NAMES");
   text("--suggest-colleagues", &given_.suggest_colleagues,
        "Whether the users of a domain see each other's names and free/busy times: yes or no", "WORD");
   AddBackupSetupOptions(command, &given_.backup);
