@@ -13,7 +13,7 @@ from life.originals import added_fields_of
 def check_all(site):
     run_checks(site, queue, quarantine, accounts, roles_and_removals, second_factors, mailboxes, jmap_clients,
                deleted_mail, forbidden_folders, ended_access, tokens, browsers, logins_as_users, rules_and_delegates, holds,
-               filter_model, allowlists, webmail_choices, migrations, dav_clients, deleted_objects, recipients, warnings)
+               filter_model, dns_lists, allowlists, webmail_choices, migrations, dav_clients, deleted_objects, recipients, warnings)
 
 
 def check_briefly(site):
@@ -71,6 +71,12 @@ def warnings(site, model):
 
 def filter_model(site, model):
     assert site.command("filter.model")["paused"] == model.is_filter_model_paused, "the pause after a rollback of the filter's model"
+
+
+def dns_lists(site, model):
+    in_use = {offer["name"] for offer in site.command("filter.dns_lists")["offers"] if offer["zones"][0]["state"] != "off"}
+    if in_use != model.dns_lists:
+        raise NotYet(f"the DNS lists in use are {in_use}, and should be {model.dns_lists}")
 
 
 def allowlists(site, model):

@@ -178,6 +178,7 @@ class Model:
     discarded_twice: set[str] = field(default_factory=set)
     second_factors_protect_mail: bool = False
     is_filter_model_paused: bool = False
+    dns_lists: frozenset[str] = frozenset()
     tokens: dict[str, str] = field(default_factory=dict)  # The id of the creator, by the token's name.
     browsers: dict[str, str] = field(default_factory=dict)  # The id of the user who has logged in to the webmail, and not out.
     undisturbed_browsers: set[str] = field(default_factory=set)  # Nothing has happened to their users that may end a session.
