@@ -77,7 +77,7 @@ posthorn_e2e(outcomes sieve/outcomes_test.py MODULES queue history deliver/local
 posthorn_e2e(detours access/detours_test.py MODULES admin/api admin/steps admin/trace)
 posthorn_e2e(hidden_data access/hidden_data_test.py MODULES admin/api admin/operations admin/accounts admin/steps history)
 posthorn_e2e(history accounts/history_test.py MODULES history admin/trace accounts/lifecycle deliver/local)
-posthorn_e2e(identity_providers accounts/identity_providers_test.py MODULES oidc admin/api accounts/login docs/reference/directories.md)
+posthorn_e2e(identity_providers accounts/identity_providers_test.py MODULES oidc admin/api accounts/login docs/guide/identity-providers.md)
 posthorn_e2e(identity accounts/identity_test.py MODULES accounts/identity admin/identity directory)
 posthorn_e2e(imap_sources accounts/imap_sources_test.py MODULES transfer migration admin/migration app/transfer)
 posthorn_e2e(ldap accounts/ldap_test.py MODULES directory accounts/login node/addresses routing)

@@ -209,11 +209,12 @@ class Length(unittest.TestCase):
         self.assertEqual(self.faults(self.full_manual() | free), [])
 
     def test_each_release_has_a_budget_of_its_own(self):
-        budget = check_docs.RELEASE_WORDS_MAX
-        full = "### Fixed\n" + "word " * (budget - 2)
-        faults = faults_of({"CHANGELOG.md": f"# Changelog\n## 3\n{full}\n## 2\n{full} more\n## 1\n{full}\n"}, check_docs.check_length)
-        self.assertEqual([fault.partition(";")[0] for fault in faults],
-                         [f"release 2 in CHANGELOG.md: {budget + 1} words, more than {budget}"])
+        budgets = {"9.0.0": check_docs.RELEASE_WORDS_MAX, **check_docs.LONG_RELEASES}
+        for longer, budget in budgets.items():
+            with self.subTest(longer):
+                log = "".join(f"## {name}\n### Fixed\n{'word ' * (words - 2 + (name == longer))}\n" for name, words in budgets.items())
+                self.assertEqual([fault.partition(";")[0] for fault in faults_of({"CHANGELOG.md": log}, check_docs.check_length)],
+                                 [f"release {longer} in CHANGELOG.md: {budget + 1} words, more than {budget}"])
 
 
 class Figures(unittest.TestCase):

@@ -45,7 +45,9 @@ GUIDE_TERMS = ("relayhost", "mynetworks", "backup MX", "catch-all", "DNSBL", "al
                "false positive", "rate limit", "bounce", "brute force", "migration", "Prometheus", "replication", "failover", "quorum",
                "rolling upgrade", "troubleshooting")
 CHANGE_LOG = "CHANGELOG.md"
-RELEASE_WORDS_MAX = 4_300
+RELEASE_WORDS_MAX = 1_500
+# These releases have more upgrade steps and changes than fit into that budget.
+LONG_RELEASES = {"0.2.0": 4_300, "0.1.0 (cc23cf4b)": 1_850}
 
 
 class Part(NamedTuple):
@@ -59,16 +61,16 @@ class Part(NamedTuple):
 # A page belongs to the first part that matches its path.
 PARTS = (
     Part("the README", ("README.md",), 900),
-    Part("the architecture", ("ARCHITECTURE.md",), 4_000),
+    Part("the architecture", ("ARCHITECTURE.md",), 2_600),
     Part("the change log", (CHANGE_LOG,), None),
     Part("the guide", (f"{GUIDE}/*",), 15_000),
     Part("the lookup pages", tuple(f"docs/reference/{page}.md" for page in
                                    ("configuration", "cli", "control-calls", "http-api", "metrics", "log-events")), None),
-    Part("the reference", ("docs/reference/*",), 55_700),
+    Part("the reference", ("docs/reference/*",), 54_500),
     Part("the design pages and decisions", ("docs/design/*", "docs/decisions/*"), 50_700),
     Part("the formats", ("docs/format/*",), None),
-    Part("the benchmarks", ("docs/benchmarks.md",), 9_000),
-    Part("the pages for contributors", ("*",), 10_700),
+    Part("the benchmarks", ("docs/benchmarks.md",), 8_000),
+    Part("the pages for contributors", ("*",), 9_800),
 )
 
 
@@ -272,7 +274,7 @@ def check_length(checkout: Checkout) -> list[str]:
     sizes = [(part.name, count, part.words_max) for part, count in words.items()]
     for release in re.split(r"^## ", pages.get(CHANGE_LOG, ""), flags=re.MULTILINE)[1:]:
         name, _, text = release.partition("\n")
-        sizes.append((f"release {name} in {CHANGE_LOG}", len(text.split()), RELEASE_WORDS_MAX))
+        sizes.append((f"release {name} in {CHANGE_LOG}", len(text.split()), LONG_RELEASES.get(name, RELEASE_WORDS_MAX)))
     return [f"{name}: {count} words, more than {words_max}; drop repetition and history, never a subject or a verb"
             for name, count, words_max in sizes if words_max is not None and count > words_max]
 
