@@ -122,12 +122,14 @@ Recoding SevenBitSurvey::Choose() {
     if (is_8bit && !is_quoted) plan_.obstacle = "a part with 8-bit bytes says that it is encoded";
     const bool can_be_short = is_quoted || (encoding == "base64" && !is_8bit);
     if (has_long_lines && can_be_short) plan_.long_lines = true;
-    if (is_quoted) return is_8bit || has_long_lines ? Recoding::kMend : Recoding::kNone;
+    if (census_.has_nul && is_quoted) plan_.has_nul = true;
+    if (is_quoted) return is_8bit || has_long_lines || census_.has_nul ? Recoding::kMend : Recoding::kNone;
     return has_long_lines && can_be_short ? Recoding::kWrap : Recoding::kNone;
   }
   const bool is_unfit = is_8bit || census_.has_nul || has_long_lines;
   if (is_unfit && !IsForbiddenToEncode(body_of_)) {
     if (has_long_lines) plan_.long_lines = true;
+    if (census_.has_nul) plan_.has_nul = true;
     // Quoted-printable makes three bytes of one that it escapes, base64 makes 78 of each 57.
     const std::uint64_t quoted = census_.bytes + 2 * census_.escapes;
     return quoted * 57 > census_.bytes * 78 ? Recoding::kBase64 : Recoding::kQuotedPrintable;

@@ -16,6 +16,7 @@
 #include <string_view>
 #include <vector>
 
+#include "mail/long_line_watch.h"
 #include "mail/mime/entity_walk.h"
 #include "mail/mime/transfer_encoder.h"
 
@@ -27,7 +28,7 @@ enum class Recoding : std::uint8_t {
   kLabel,  // Its bytes are 7-bit already, its header does not say so.
   kQuotedPrintable,
   kBase64,
-  kMend,  // It is quoted-printable, with stray 8-bit bytes or long lines.
+  kMend,  // It is quoted-printable, with stray 8-bit bytes, NUL or long lines.
   kWrap,  // It is base64, in long lines.
 };
 
@@ -35,10 +36,26 @@ struct SevenBitPlan {
   bool header_8bit = false;     // Of the message, a part or an enclosed message.
   bool body_8bit = false;       // Anywhere else.
   bool long_lines = false;      // In a part where they can be made short.
+  bool has_nul = false;         // In a part where it can be encoded.
   std::string_view obstacle;    // Why the body cannot be converted; empty: it can.
   std::vector<Recoding> parts;  // By EntityWalk's index; those that it does not reach are kNone.
 
   Recoding Of(std::size_t part) const { return part < parts.size() ? parts[part] : Recoding::kNone; }
+};
+
+// Whether a mail that comes in pieces has a NUL or too long a line, which no mail may have (RFC 5322 §2.1.1, §2.3).
+// Far cheaper than the survey.
+class UnfitLineWatch {
+ public:
+  void Add(std::string_view bytes) {
+    lines_.Add(bytes);
+    has_nul_ = has_nul_ || bytes.contains('\0');
+  }
+  bool found() const { return has_nul_ || lines_.found(); }
+
+ private:
+  LongLineWatch lines_;
+  bool has_nul_ = false;
 };
 
 // The first reading.

@@ -67,7 +67,7 @@ void QuotedPrintableMender::Append(std::string_view text, std::string_view line_
       column_ = 0;
       continues_ = true;
     }
-    if (IsHighByte(c)) {
+    if (IsHighByte(c) || c == '\0') {
       AppendEscape(c, out);
       column_ += 3;
       escape_bytes_ = 0;

@@ -10,7 +10,6 @@
 
 #include <fmt/format.h>
 
-#include "async/turn.h"
 #include "base/log.h"
 #include "filter/evidence.h"
 #include "filter/external/spam_mark.h"
@@ -21,6 +20,7 @@
 #include "mail/footer/footer.h"
 #include "mail/header/header.h"
 #include "mail/header/verdict_fields.h"
+#include "mail/mime/seven_bit.h"
 #include "queue/delivery_log.h"
 #include "queue/scheduler.h"
 #include "smtp/intake/expansion_notice.h"
@@ -74,6 +74,9 @@ async::Task<IntakeOutcome> MailIntake::Accept(ReceivedMail received) {
   // recipient's quota has changed since.
   if (auto refusal = co_await Deduplicate(received.digest, received.replies)) co_return Refused(std::move(refusal));
   if (!transaction_.recipients().empty()) {
+    if (received.mends_body) {
+      if (auto refusal = co_await MendBody()) co_return Refused(std::move(refusal));
+    }
     if (received.footer != nullptr) {
       if (auto refusal = co_await AddFooter(received.footer)) co_return Refused(std::move(refusal));
     }
@@ -206,17 +209,23 @@ MailIntake::Step MailIntake::RemoveRepeated(Answer* answer) {
   co_return std::nullopt;
 }
 
+// Encodes the parts that have a NUL or too long a line, so that every copy and every signature is of a valid message.
+MailIntake::Step MailIntake::MendBody() {
+  mail::SevenBitSurvey survey;
+  const base::Result<> read = co_await body_->ReadAll(std::bind_front(&mail::SevenBitSurvey::Add, &survey));
+  if (!read) co_return RefusalOf(read.error());
+  const mail::SevenBitPlan plan = survey.Finish();
+  if ((!plan.long_lines && !plan.has_nul) || !plan.obstacle.empty()) co_return std::nullopt;
+  base::Result<replog::Body> mended = co_await body_->ConvertTo(NewRewrittenBody(), &plan);
+  if (!mended) co_return RefusalOf(mended.error());
+  body_->Replace(*std::move(mended));
+  co_return std::nullopt;
+}
+
 MailIntake::Step MailIntake::AddFooter(const mail::Footer* footer) {
   mail::FooterSurvey survey;
-  async::Turn turn;
-  for (std::uint64_t offset = 0; offset < body_->size_bytes();) {
-    const base::Result<std::string> piece = co_await body_->Read(offset);
-    if (!piece) co_return RefusalOf(piece.error());
-    if (piece->empty()) break;
-    survey.Add(*piece);
-    offset += piece->size();
-    if (turn.IsOver()) co_await turn.Pass();
-  }
+  const base::Result<> read = co_await body_->ReadAll(std::bind_front(&mail::FooterSurvey::Add, &survey));
+  if (!read) co_return RefusalOf(read.error());
   mail::FooterPlan plan = survey.Finish(*footer);
   footer_field_ = plan.EnvelopeField();
   if (plan.splices.empty()) co_return std::nullopt;
@@ -297,11 +306,14 @@ std::optional<Refusal> MailIntake::FollowSpamMark() {
   return std::nullopt;
 }
 
+// The body is not uploaded early, as the first one was: the recipients may be in other partitions by now.
+replog::BodyWriter MailIntake::NewRewrittenBody() const {
+  return is_in_mailbox_stream_ ? services_.mail->NewBody(mffs::Need::kNew, MailboxStream())
+                               : services_.mail->NewQueuedBody(transaction_.cls());
+}
+
 MailIntake::Step MailIntake::Rewrite(std::vector<mail::Splice> splices) {
-  // It is not uploaded early, as the first body was: the recipients may be in other partitions by now.
-  replog::BodyWriter writer = is_in_mailbox_stream_ ? services_.mail->NewBody(mffs::Need::kNew, MailboxStream())
-                                                    : services_.mail->NewQueuedBody(transaction_.cls());
-  base::Result<replog::Body> rewritten = co_await body_->CopyTo(std::move(writer), std::move(splices));
+  base::Result<replog::Body> rewritten = co_await body_->CopyTo(NewRewrittenBody(), std::move(splices));
   if (!rewritten) co_return RefusalOf(rewritten.error());
   body_->Replace(*std::move(rewritten));
   co_return std::nullopt;

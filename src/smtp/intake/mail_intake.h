@@ -30,10 +30,11 @@ inline constexpr std::string_view kDeliveredTo = "Delivered-To";
 
 // A mail after its last byte.
 struct ReceivedMail {
-  replog::BodyWriter writer;             // From MailIntake::NewBody(): our trace fields, then the mail.
-  std::size_t trace_bytes = 0;           // The size of those fields.
-  std::uint32_t received_fields = 0;     // How many Received fields the client's header has.
-  mail::Digest* digest = nullptr;        // Borrowed and never null. It has been fed the bytes that the client sent.
+  replog::BodyWriter writer;          // From MailIntake::NewBody(): our trace fields, then the mail.
+  std::size_t trace_bytes = 0;        // The size of those fields.
+  std::uint32_t received_fields = 0;  // How many Received fields the client's header has.
+  mail::Digest* digest = nullptr;     // Borrowed and never null. It has been fed the bytes that the client sent.
+  bool mends_body = false;            // It is an unsigned submission in which mail::UnfitLineWatch has found something.
   RecipientReplies* replies = nullptr;   // Borrowed. Null: the protocol has one reply for all recipients.
   const mail::Footer* footer = nullptr;  // Borrowed. Null: the author has none.
 };
@@ -82,6 +83,7 @@ class MailIntake {
 
   std::optional<Refusal> CheckLoop(std::uint32_t received_fields) const;
   Step Deduplicate(mail::Digest* digest, RecipientReplies* replies);
+  Step MendBody();
   Step AddFooter(const mail::Footer* footer);
   Step Filter();
   std::optional<Refusal> CheckQuota() const;
@@ -99,6 +101,7 @@ class MailIntake {
   std::optional<Refusal> CheckAuthor() const;
   Step ApplyChanges(filter::Judgement* judgement);
   Step Rewrite(std::vector<mail::Splice> splices);
+  replog::BodyWriter NewRewrittenBody() const;
   Step WriteHeldBody();
   std::optional<async::Task<void>> JoinBatch() const;
   MailToStore LoadOf(std::uint64_t unwritten_bytes) const;

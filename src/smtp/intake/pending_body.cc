@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "async/turn.h"
 #include "base/check.h"
 #include "mail/mime/calendar_part.h"
 #include "replog/shared_messages.h"
@@ -35,6 +36,18 @@ async::Task<base::Result<std::string>> PendingBody::Read(std::uint64_t offset) {
     offset -= view.size();
   }
   co_return std::string();
+}
+
+async::Task<base::Result<>> PendingBody::ReadAll(std::function<void(std::string_view)> take) {
+  async::Turn turn;
+  for (std::uint64_t offset = 0; offset < size_bytes();) {
+    ASSIGN_OR_CO_RETURN(const std::string piece, co_await Read(offset));
+    if (piece.empty()) break;
+    take(piece);
+    offset += piece.size();
+    if (turn.IsOver()) co_await turn.Pass();
+  }
+  co_return base::Result<>();
 }
 
 std::string PendingBody::CopyHead() const {
@@ -72,6 +85,24 @@ async::Task<base::Result<replog::Body>> PendingBody::CopyTo(replog::BodyWriter w
     }
     CO_RETURN_IF_ERROR(co_await writer.Write(splice.text));
     offset += splice.size;
+  }
+  co_return co_await writer.Finish();
+}
+
+async::Task<base::Result<replog::Body>> PendingBody::ConvertTo(replog::BodyWriter writer,
+                                                               const mail::SevenBitPlan* plan) {
+  const std::string trace = CopyHead().substr(0, trace_bytes_);
+  CO_RETURN_IF_ERROR(co_await writer.Write(trace));
+  mail::SevenBitWriter converter(plan);
+  async::Turn turn;
+  for (std::uint64_t offset = 0; offset < size_bytes();) {
+    ASSIGN_OR_CO_RETURN(const std::string piece, co_await Read(offset));
+    if (piece.empty()) co_return base::Error(base::Errc::kCorrupt, "the mail is shorter than it should be");
+    offset += piece.size();
+    std::string converted = converter.Convert(piece);
+    if (offset == size_bytes()) converted += converter.Finish();
+    CO_RETURN_IF_ERROR(co_await writer.Write(converted));
+    if (turn.IsOver()) co_await turn.Pass();
   }
   co_return co_await writer.Finish();
 }

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,6 +13,7 @@
 #include "base/result.h"
 #include "filter/external/mail_bytes.h"
 #include "gateway/client.h"
+#include "mail/mime/seven_bit.h"
 #include "mail/splice.h"
 #include "replog/body.h"
 
@@ -37,6 +39,8 @@ class PendingBody final : public filter::guests::MailBytes {
 
   std::uint64_t size_bytes() const override { return stored_bytes() - trace_bytes_; }
   async::Task<base::Result<std::string>> Read(std::uint64_t offset) override;
+  // Shows all that Read() gives, piece by piece, and lets other sessions run in between.
+  async::Task<base::Result<>> ReadAll(std::function<void(std::string_view)> take);
 
   // With our trace fields.
   std::uint64_t stored_bytes() const { return writer_.has_value() ? writer_->size_bytes() : body_.size_bytes(); }
@@ -50,6 +54,8 @@ class PendingBody final : public filter::guests::MailBytes {
 
   // Writes our trace fields, and what the client has sent with the splices, which ascend. The body must be readable.
   async::Task<base::Result<replog::Body>> CopyTo(replog::BodyWriter writer, std::vector<mail::Splice> splices = {});
+  // As CopyTo(), with the parts encoded by a plan, which outlives the task.
+  async::Task<base::Result<replog::Body>> ConvertTo(replog::BodyWriter writer, const mail::SevenBitPlan* plan);
 
   // For a mail that is queued so many times: if it pays, the finished body becomes a shared one. If that fails it stays
   // as it is.

@@ -142,6 +142,7 @@ void IncomingBody::Count(const DataScanner::Step& step, std::string_view kept) {
 
 void IncomingBody::Show(std::string_view kept) {
   header_.Add(kept);
+  if (submission_) unfit_lines_.Add(kept);
   // What was written already cannot be taken out any more. No honest header is so long.
   if (has_hidden_verdict()) Refuse({552, std::string(kLongHeader)});
   if (options_.inspection != nullptr) options_.inspection->Add(kept);

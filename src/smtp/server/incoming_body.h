@@ -16,6 +16,7 @@
 #include "mail/digest.h"
 #include "mail/header/header_watch.h"
 #include "mail/line_ends.h"
+#include "mail/mime/seven_bit.h"
 #include "replog/body.h"
 #include "smtp/intake/mail_intake.h"
 #include "smtp/proto/data_scanner.h"
@@ -82,7 +83,9 @@ class IncomingBody {
   bool needs_end() const { return !writer_.is_small() || uses_scratch() || !scanner_.at_line_start(); }
   std::uint64_t buffer_bytes() const { return writer_.buffer_bytes(); }
   // The mail, once it has ended without a refusal. The writer is gone then.
-  ReceivedMail TakeMail() { return {std::move(writer_), trace_bytes_, header_.received_count(), options_.digest}; }
+  ReceivedMail TakeMail() {
+    return {std::move(writer_), trace_bytes_, header_.received_count(), options_.digest, unfit_lines_.found()};
+  }
 
  private:
   // The first piece of a stranger's mail is read to where it stays: mostly it has the whole header, and nothing forged.
@@ -108,7 +111,8 @@ class IncomingBody {
   char last_ = '\n';                                   // Of the bytes kept before.
   mail::HeaderWatch header_;
   std::optional<SubmissionHeader> submission_;
-  bool holds_header_ = false;  // `submission_`, or else `foreign_header_`, is not whole yet.
+  mail::UnfitLineWatch unfit_lines_;  // Sees only a submission.
+  bool holds_header_ = false;         // `submission_`, or else `foreign_header_`, is not whole yet.
   std::string foreign_header_;
   bool has_cut_header_ = false;  // The rest of it was too long to be held.
   std::optional<Refusal> refusal_;

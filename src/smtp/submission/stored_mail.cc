@@ -47,17 +47,19 @@ Task<std::optional<Refusal>> StoredMail::Send(ClientFacts client) {
   const std::string trace = submission_->TraceFields({.client_ip = client.ip, .protocol = client.protocol});
   if (const Result<> written = co_await writer.Write(trace); !written) co_return RefusalOf(written.error());
   SubmissionHeader header(submission_->FieldsToAdd().value_or(MissingFields()));
-  const Result<std::uint32_t> received_fields = co_await Copy(&header, &writer);
+  mail::UnfitLineWatch unfit_lines;
+  const Result<std::uint32_t> received_fields = co_await Copy(&header, &unfit_lines, &writer);
   if (!received_fields) co_return RefusalOf(received_fields.error());
   if (header.is_too_long()) co_return Refusal{552, "5.3.4 The header is longer than this server accepts"};
   // The ticket recognises a repetition, so the bytes are not hashed.
   mail::Digest digest;
-  IntakeOutcome outcome =
-      co_await submission_->Send({std::move(writer), trace.size(), *received_fields, &digest}, &header);
+  IntakeOutcome outcome = co_await submission_->Send(
+      {std::move(writer), trace.size(), *received_fields, &digest, unfit_lines.found()}, &header);
   co_return outcome.is_accepted() ? std::nullopt : std::optional(std::move(outcome.refusal));
 }
 
-Task<Result<std::uint32_t>> StoredMail::Copy(SubmissionHeader* header, replog::BodyWriter* writer) {
+Task<Result<std::uint32_t>> StoredMail::Copy(SubmissionHeader* header, mail::UnfitLineWatch* unfit_lines,
+                                             replog::BodyWriter* writer) {
   filter::Inspection* const inspection = submission_->intake()->inspection();
   mail::LineEndNormalizer line_ends;
   mail::HeaderWatch watch;
@@ -73,6 +75,7 @@ Task<Result<std::uint32_t>> StoredMail::Copy(SubmissionHeader* header, replog::B
     line_ends.Append(stored, piece);
     if (is_last) line_ends.Finish(piece);
     watch.Add(piece);
+    unfit_lines->Add(piece);
     if (inspection != nullptr) inspection->Add(piece);
     if (holds_header) {
       header->Add(piece);

@@ -46,7 +46,8 @@ class StoredMail final : private MailSource {
   async::Task<std::optional<Refusal>> CommitTo(std::uint32_t entries) override;
 
   // Returns how many Received fields the mail has.
-  async::Task<base::Result<std::uint32_t>> Copy(SubmissionHeader* header, replog::BodyWriter* writer);
+  async::Task<base::Result<std::uint32_t>> Copy(SubmissionHeader* header, mail::UnfitLineWatch* unfit_lines,
+                                                replog::BodyWriter* writer);
 
   Submission* const submission_;
   const Source source_;

@@ -320,6 +320,8 @@ Task<IntakeOutcome> Submission::Send(ReceivedMail received, const SubmissionHead
     if (auto refusal = co_await CheckAuthors(header)) co_return IntakeOutcome{.refusal = *std::move(refusal)};
     AddTeamCopy();
   }
+  // The unread end of too long a header may have a signature too.
+  if (header != nullptr && (header->is_signed() || header->is_too_long())) received.mends_body = false;
   base::Result<mail::Footer> footer;
   if (header != nullptr && accounts::MayHaveMailPolicies(context_.services->mail->site_table())) {
     footer = co_await FindFooter(header);

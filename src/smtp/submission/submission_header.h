@@ -36,6 +36,8 @@ class SubmissionHeader {
   // The empty line has come, or a line that is no field: Mend() now. A mail without either is all header: Mend() at its
   // end.
   bool is_whole() const { return is_whole_; }
+  // Whether the fields so far include a DKIM-Signature.
+  bool is_signed() const { return is_signed_; }
   // The header is longer than kBytesMax; nothing more is taken.
   bool is_too_long() const { return header_bytes_ > kBytesMax; }
 
