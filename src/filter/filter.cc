@@ -62,6 +62,8 @@ std::string SenderFields(const Mail& mail, const std::string& server) {
   return results.entries.empty() ? std::string() : WriteResults(results);
 }
 
+constexpr std::string_view kAttachmentsUnchecked = "4.3.0 The attachments cannot be checked now; try again later";
+
 // Whether a server of ours in front of this one has the address.
 bool IsInFront(const Rules& rules, std::string_view ip) {
   return rules.is_in_front && rules.is_in_front(std::string(ip));
@@ -140,7 +142,12 @@ class RunningInspection final : public Inspection {
     Observe(kDigestStep, digesting_);
     if (!is_put_off_ && world_->senders != nullptr && world_->senders->MayLackCorrespondents())
       co_await RecallCorrespondents();
-    if (!is_put_off_ && !inquiry_->mail().has_evidence && HasAttachments(inquiry_->mail())) co_await ReadAttachments();
+    if (!is_put_off_ && !inquiry_->mail().has_evidence && HasAttachments(inquiry_->mail())) {
+      const bool needs_retry = co_await ReadAttachments();
+      // `bytes_` is set while a client waits, who can try again. Other mail gets the floor of a program.
+      if (needs_retry && bytes_ != nullptr)
+        co_return Judgement{.verdict = {}, .refusal = std::string(kAttachmentsUnchecked), .is_deferred = true};
+    }
     if (!is_put_off_ && world_->recipients != nullptr)
       recipients_ = co_await world_->recipients->Load(inquiry_->mail().accounts);
     guests::Report report;
@@ -186,12 +193,14 @@ class RunningInspection final : public Inspection {
     for (const Relay& relay : evidence_.sender.relays) addresses.push_back(relay.address);
     return world_->senders->RecallCorrespondents(mail.accounts, std::move(addresses));
   }
-  async::Task<void> ReadAttachments() {
-    std::optional<mail::Reason> unread = co_await AddAttachedLinks(&inquiry_->mail(), DecodingOfMail());
+  // Returns whether trouble of ours has kept us from looking for programs.
+  async::Task<bool> ReadAttachments() {
+    UnreadFiles unread = co_await AddAttachedLinks(&inquiry_->mail(), DecodingOfMail());
     // The reason is switched off with the other reasons about attachments.
     const auto is_attachment_step = [](const auto& step) { return step->name() == "attachment"; };
-    if (unread && std::ranges::any_of(rules_->steps, is_attachment_step))
-      inquiry_->mail().known.reasons.push_back(*std::move(unread));
+    if (std::ranges::none_of(rules_->steps, is_attachment_step)) co_return false;
+    if (unread.reason) inquiry_->mail().known.reasons.push_back(*std::move(unread.reason));
+    co_return unread.needs_retry;
   }
   Decoding DecodingOfMail() const {
     const Mail& mail = inquiry_->mail();

@@ -80,8 +80,7 @@ std::optional<std::string> FindStrangersProgram(const Mail& mail) {
   if (!known.program) return std::nullopt;
   const Identity author = AuthorOf(mail);
   const bool is_ours = !known.own_author_domains.empty() && (author.is_proven || IsUnchecked(author.domain(), known));
-  return is_ours ? std::nullopt
-                 : std::optional(fmt::format("a stranger has attached the program \"{}\"", *known.program));
+  return is_ours ? std::nullopt : std::optional(fmt::format("a stranger has attached {}", *known.program));
 }
 
 }  // namespace

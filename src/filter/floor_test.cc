@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "filter/decoder/decoders.h"
 #include "filter/filter.h"
 #include "filter/sender/arc/arc_sealer.h"
 #include "filter/sender/dkim/signature_testing.h"
@@ -89,13 +90,13 @@ class Floors : public ::testing::Test {
            text;
   }
   Judgement Judge(const Letter& letter) {
-    const Rules rules{
-        .dns_wait = std::chrono::minutes(1),
-        .steps = {std::make_shared<HeaderStep>(HeaderStep::Options{.domains = {"own.test", "plain.test"}}),
-                  std::make_shared<AttachmentStep>(), std::make_shared<SpfStep>("mx.own.test"),
-                  std::make_shared<DkimStep>(), std::make_shared<DmarcStep>(), std::make_shared<KnownStep>(&senders_),
-                  std::make_shared<FriendlyStep>(points_of_rules_)},
-        .masking_ip = std::string(kMaskedClient)};
+    Rules rules{.dns_wait = std::chrono::minutes(1),
+                .steps = {std::make_shared<HeaderStep>(HeaderStep::Options{.domains = {"own.test", "plain.test"}}),
+                          std::make_shared<AttachmentStep>(), std::make_shared<SpfStep>("mx.own.test"),
+                          std::make_shared<DkimStep>(), std::make_shared<DmarcStep>(),
+                          std::make_shared<KnownStep>(&senders_), std::make_shared<FriendlyStep>(points_of_rules_)},
+                .masking_ip = std::string(kMaskedClient)};
+    rules.decoders = decoders_;
     Filter filter({.executor = context_.get_executor(), .clock = &clock_, .resolver = &resolver_, .senders = &senders_},
                   rules);
     const auto inspection = filter.Inspect({.client_ip = letter.client,
@@ -105,6 +106,7 @@ class Floors : public ::testing::Test {
                                             .recipients = letter.accounts,
                                             .accounts = letter.accounts});
     inspection->Add(TextOf(letter));
+    inspection->ReadFrom(of_waiting_client_);
     Judgement judgement = async::RunTask(context_, inspection->End());
     async::RunTask(context_, filter.Stop());
     return judgement;
@@ -133,6 +135,9 @@ class Floors : public ::testing::Test {
   net::DnsTable dns_;
   net::ScriptedResolver resolver_{context_.get_executor(), &dns_, std::chrono::seconds(60)};
   KnownSenders senders_{&clock_};
+  base::MetricsRegistry metrics_;
+  std::shared_ptr<decoder::Decoders> decoders_;
+  guests::MailBytes* of_waiting_client_ = nullptr;
 };
 
 TEST_F(Floors, UnverifiedMailFromAnOwnDomainIsMarkedAndStaysOutOfJunk) {
@@ -219,6 +224,26 @@ TEST_F(Floors, AStrangersProgramGoesToJunk) {
       fmt::format("Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n{}--b\r\n{}--b--\r\n", Attaching("a.iso"),
                   Attaching("a.vbs"));
   EXPECT_EQ(FateOf({.rest = behind_an_image}), "junk");
+}
+
+TEST_F(Floors, FilesThatAStrangerHidesCountAsAProgram) {
+  std::string too_many = "Content-Type: multipart/mixed; boundary=b\r\n\r\n";
+  for (std::size_t i = 0; i < MailParts::kPartsMax; ++i) too_many += "--b\r\n\r\nx\r\n";
+  const std::string hiding[] = {Attaching("bill.iso"), Attaching("bill.arj"), Attaching("bill.rar", "padding Rar!"),
+                                too_many};
+  for (const std::string& rest : hiding) EXPECT_EQ(FateOf({.rest = rest}), "junk") << rest.substr(0, 60);
+  WriteTo("pat@far.test");
+  for (const std::string& rest : hiding) EXPECT_EQ(FateOf({.rest = rest}), "inbox") << rest.substr(0, 60);
+}
+
+TEST_F(Floors, AnArchiveWaitsWhileNoDecoderStartsAndGoesToJunkIfItCannotWait) {
+  decoders_ = std::make_shared<decoder::Decoders>("/no/such/program", &clock_, &metrics_);
+  const Letter with_archive{.rest = Attaching("notes.bz2", "BZh9")};
+  EXPECT_EQ(FateOf(with_archive), "junk");
+  guests::TextBytes bytes(TextOf(with_archive));
+  of_waiting_client_ = &bytes;
+  EXPECT_TRUE(Judge(with_archive).is_deferred);
+  EXPECT_EQ(FateOf({.rest = Attaching("notes.pdf", "%PDF-1.7")}), "inbox");
 }
 
 TEST_F(Floors, AProgramPassesForARecipientWhoKnowsItsProvenSender) {

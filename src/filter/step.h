@@ -51,7 +51,7 @@ struct Findings {
   // These decide the floors (floor.h).
   bool is_client_masked = false;                  // Its address is Rules::masking_ip. Set before any step runs.
   std::vector<std::string> own_author_domains{};  // The domains in From that are ours, or below one of ours.
-  std::optional<std::string> program{};           // The name of an attachment that is a program or has one in it.
+  std::optional<std::string> program{};           // For people: the attachment that is a program or may hold one.
   bool is_header_cut = false;                     // The header goes on beyond Mail::kTextBytesMax.
 
   bool IsSealed() const { return senders && senders->is_sealed; }

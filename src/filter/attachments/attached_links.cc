@@ -19,13 +19,14 @@
 #include "mail/header/parameters.h"
 #include "mail/mime/file_name.h"
 #include "mail/text/charset.h"
+#include "mail/wrappers/wrapper.h"
 
 namespace filter {
 namespace {
 
 using learn::AttachedFormat;
 
-constexpr std::size_t kDecodedFilesMax = 32;
+constexpr std::size_t kDecodedFilesMax = 32;  // PDFs and images.
 constexpr std::size_t kAttachedLinksMax = 1000;
 // Of all pages and calendars together. More would keep the other sessions of the thread waiting.
 constexpr std::size_t kMarkupBytesInSessionMax = 256u << 10;
@@ -60,7 +61,7 @@ class AttachmentWalk {
   void TakeDataImages(std::string_view markup, const Origin& origin);
   async::Task<void> ReadAllMarkup();
   async::Task<void> Decode();
-  const std::optional<mail::Reason>& unread() const { return unread_; }
+  const UnreadFiles& unread() const { return unread_; }
 
  private:
   struct Markup {
@@ -73,8 +74,8 @@ class AttachmentWalk {
   void ReadPage(std::string_view text, const Markup& markup);
   // `part` is null for an image in a `data:` URL.
   void TakeFile(std::string_view bytes, const Origin& origin, const MailPart* part);
-  void Enlist(const decoder::Decoders::File& file, const Origin& origin, const MailPart* part);
-  void NoteProgram(std::string_view listing, const MailPart& part);
+  void ReadListing(const decoder::Decoders::File& file, const Origin& origin);
+  std::size_t IndexOf(const MailPart& part) const { return static_cast<std::size_t>(&part - parts_->all().data()); }
   void Append(std::vector<learn::Url> links, const Origin& origin);
   void NoteIfCut(const MailPart& part, const Origin& origin);
   void NoteUnread(const UnreadCause& cause, const Origin& origin);
@@ -83,11 +84,12 @@ class AttachmentWalk {
   MailParts* parts_;
   Decoding decoding_;
   std::size_t links_left_ = kAttachedLinksMax;
+  std::size_t files_left_ = kDecodedFilesMax;
   std::vector<Markup> markup_;
   std::deque<std::string> data_images_;  // `files_` has views into them.
   std::vector<decoder::Decoders::File> files_;
   std::vector<Origin> file_origins_;
-  std::optional<mail::Reason> unread_;
+  UnreadFiles unread_;
 };
 
 std::string NameInReasons(const MailPart& part, AttachedFormat format);
@@ -100,9 +102,9 @@ bool HasAttachments(const Mail& mail) {
   return !mail.parsed.data_images.empty() || std::ranges::any_of(mail.parts.all(), &MailPart::IsAttachment);
 }
 
-async::Task<std::optional<mail::Reason>> AddAttachedLinks(Mail* mail, Decoding decoding) {
+async::Task<UnreadFiles> AddAttachedLinks(Mail* mail, Decoding decoding) {
   AttachmentWalk walk(mail, decoding);
-  // Archives come first, so that many images cannot crowd one out.
+  // Archives come first, so that slow images cannot use up their time.
   for (const MailPart& part : mail->parts.all()) walk.TakeArchive(part);
   for (const std::string& url : mail->parsed.data_images) walk.TakeDataImages(url, {.name = std::string(kInlineImage)});
   for (const MailPart& part : mail->parts.all()) {
@@ -117,9 +119,16 @@ async::Task<std::optional<mail::Reason>> AddAttachedLinks(Mail* mail, Decoding d
 namespace {
 
 void AttachmentWalk::TakeArchive(const MailPart& part) {
-  if (!part.IsAttachment() || !decoder::NeedsListing(part.bytes)) return;
-  Enlist({.format = decoder::FileFormat::kArchive, .bytes = part.bytes},
-         {.name = NameInReasons(part, AttachedFormat::kOther), .part = &part}, &part);
+  if (decoding_.decoders == nullptr || !part.IsAttachment()) return;
+  if (part.lacked_memory && (part.needs_listing || mail::MayBeWrapper(part.fields))) unread_.needs_retry = true;
+  if (!part.needs_listing) return;
+  const Origin origin{.name = NameInReasons(part, AttachedFormat::kOther), .part = &part};
+  NoteIfCut(part, origin);
+  if (part.is_cut) parts_->NoteHiddenFiles(IndexOf(part));
+  if (part.lacked_memory) return decoding_.decoders->CountSkipped(decoder::FileFormat::kArchive);
+  // Each copy of an archive is judged, because its name can decide.
+  files_.push_back({.format = decoder::FileFormat::kArchive, .bytes = part.bytes});
+  file_origins_.push_back(origin);
 }
 
 // One file can be two things: an image in the mail client, and by its name a page in the browser.
@@ -172,7 +181,7 @@ void AttachmentWalk::ReadPage(std::string_view text, const Markup& markup) {
 void AttachmentWalk::TakeDataImages(std::string_view markup, const Origin& origin) {
   if (decoding_.decoders == nullptr || !decoding_.settings->decodes_images) return;
   // One more than there is room for, so that the excess is noticed.
-  for (std::string& image : decoder::FindDataImages(markup, kDecodedFilesMax - files_.size() + 1)) {
+  for (std::string& image : decoder::FindDataImages(markup, files_left_ + 1)) {
     TakeFile(data_images_.emplace_back(std::move(image)), origin, nullptr);
   }
 }
@@ -181,17 +190,15 @@ void AttachmentWalk::TakeFile(std::string_view bytes, const Origin& origin, cons
   const AttachedFormat format = learn::FormatByContent(bytes);
   const bool is_pdf = format == AttachedFormat::kPdf;
   if (!is_pdf && (!learn::IsRasterImage(format) || IsTooSmallForQrCode(bytes, format))) return;
-  Enlist({.format = is_pdf ? decoder::FileFormat::kPdf : decoder::FileFormat::kImage, .bytes = bytes}, origin, part);
-}
-
-void AttachmentWalk::Enlist(const decoder::Decoders::File& file, const Origin& origin, const MailPart* part) {
+  const decoder::Decoders::File file{.format = is_pdf ? decoder::FileFormat::kPdf : decoder::FileFormat::kImage,
+                                     .bytes = bytes};
   if (decoding_.decoders == nullptr || !decoding_.settings->Decodes(file.format)) return;
   if (part != nullptr) NoteIfCut(*part, origin);
   if (part != nullptr && part->lacked_memory) return decoding_.decoders->CountSkipped(file.format);
-  // Each copy of an archive is judged, because its name can decide.
-  const bool is_archive = file.format == decoder::FileFormat::kArchive;
-  if (!is_archive && std::ranges::count(files_, file.bytes, &decoder::Decoders::File::bytes) > 0) return;
-  if (files_.size() == kDecodedFilesMax) return NoteUnread(kFileBeyondLimits, origin);
+  const auto is_same = [&file](const auto& other) { return other.format == file.format && other.bytes == file.bytes; };
+  if (std::ranges::any_of(files_, is_same)) return;
+  if (files_left_ == 0) return NoteUnread(kFileBeyondLimits, origin);
+  files_left_ -= 1;
   files_.push_back(file);
   file_origins_.push_back(origin);
 }
@@ -205,24 +212,29 @@ async::Task<void> AttachmentWalk::Decode() {
     if (outcome == kUnreadable) NoteUnread(kUnreadableFile, file_origins_[i]);
     if (outcome == kAborted) NoteUnread(kFileBeyondLimits, file_origins_[i]);
     if (outcome > kAborted) NoteUnread(kDecodersInTrouble, file_origins_[i]);
-    if (const MailPart* const archive = file_origins_[i].part) {
-      NoteProgram(files_[i].lines, *archive);
+    if (file_origins_[i].part != nullptr) {
+      ReadListing(files_[i], file_origins_[i]);
     } else {
       Append(decoder::ParseLinkLines(files_[i].lines), file_origins_[i]);
     }
   }
 }
 
-void AttachmentWalk::NoteProgram(std::string_view listing, const MailPart& part) {
-  const std::string lines = mail::ToUtf8(listing, {});
+void AttachmentWalk::ReadListing(const decoder::Decoders::File& file, const Origin& origin) {
+  const MailPart& part = *origin.part;
+  const std::string lines = mail::ToUtf8(file.lines, {});
   decoder::Archive archive = decoder::ParseListing(lines);
+  if (archive.hides_names) NoteUnread(kUnreadableFile, origin);
+  if (archive.hides_names || file.outcome != decoder::Outcome::kDecoded) parts_->NoteHiddenFiles(IndexOf(part));
+  if (file.outcome > decoder::Outcome::kAborted) unread_.needs_retry = true;
   // A stream unpacks to "viewer.exe" if it is called "viewer.exe.xz". gunzip ignores the name that a stream has inside.
   const std::string name = mail::DecodeFileName(part.fields);
   const std::string_view stem = std::string_view(name).substr(0, name.rfind('.'));
   const bool is_named_by_stem = archive.files.empty() || mail::FileNameEnding(name) == "gz";
-  if (is_named_by_stem && KindOfFile(stem, {}).is_program) archive.files.push_back({.name = stem});
+  const FileKind of_stem = KindOfFile(stem, {});
+  if (is_named_by_stem && (of_stem.is_program || of_stem.hides_files)) archive.files.push_back({.name = stem});
   if (std::optional<FileKind> program = FindProgramIn(archive))
-    parts_->NotePackedProgram(static_cast<std::size_t>(&part - parts_->all().data()), *std::move(program));
+    parts_->NotePackedProgram(IndexOf(part), *std::move(program));
 }
 
 void AttachmentWalk::Append(std::vector<learn::Url> links, const Origin& origin) {
@@ -243,10 +255,10 @@ void AttachmentWalk::NoteIfCut(const MailPart& part, const Origin& origin) {
 
 // One file is named: the first of those with the most points.
 void AttachmentWalk::NoteUnread(const UnreadCause& cause, const Origin& origin) {
-  if (decoding_.decoders == nullptr || (unread_ && unread_->weight >= cause.points)) return;
-  unread_ = mail::Reason{.name = "attachment_unread",
-                         .weight = cause.points,
-                         .detail = fmt::format("\"{}\" {}", origin.name, cause.words)};
+  if (decoding_.decoders == nullptr || (unread_.reason && unread_.reason->weight >= cause.points)) return;
+  unread_.reason = mail::Reason{.name = "attachment_unread",
+                                .weight = cause.points,
+                                .detail = fmt::format("\"{}\" {}", origin.name, cause.words)};
 }
 
 std::string NameInReasons(const MailPart& part, AttachedFormat format) {

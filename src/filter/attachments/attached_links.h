@@ -16,13 +16,19 @@ struct Decoding {
   decoder::Lane lane = decoder::Lane::kOthers;
 };
 
+// What AddAttachedLinks() has not read.
+struct UnreadFiles {
+  std::optional<mail::Reason> reason{};  // `attachment_unread`.
+  // A busy or missing decoder, or a lack of memory, has kept us from seeing the files in an archive or a wrapper.
+  bool needs_retry = false;
+};
+
 // False: AddAttachedLinks() would find nothing.
 bool HasAttachments(const Mail& mail);
 
 // After Mail::EndReading(), and before the steps. Appends to the URLs of `mail->parsed`, and notes scripts and password
-// fields there, and programs inside archives in `mail->parts`. Waits for the decoders for Settings::wait at most, and
-// half as long again if it has large pages. Returns the reason `attachment_unread` if a file may have links that were
-// not seen.
-async::Task<std::optional<mail::Reason>> AddAttachedLinks(Mail* mail, Decoding decoding);
+// fields there. Notes in `mail->parts` which archives have a program, or could not be listed. Waits for the decoders
+// for Settings::wait at most, and half as long again if it has large pages.
+async::Task<UnreadFiles> AddAttachedLinks(Mail* mail, Decoding decoding);
 
 }  // namespace filter

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "filter/attachments/office_macros.h"
+#include "filter/decoder/archive_listing.h"
 #include "filter/decoder/documents/compound_file.h"
 #include "mail/ascii.h"
 #include "mail/mime/file_name.h"
@@ -58,7 +59,6 @@ constexpr std::string_view kRunNames =
 constexpr std::string_view kSourceNames = " bat cmd com jar js mjs ps1 reg url vb ";
 constexpr std::string_view kDiskImageNames = " dmg img iso vhd vhdx ";
 constexpr std::string_view kMacroNames = " docm dotm potm ppam ppsm pptm sldm xlam xlsm xltm ";
-constexpr std::string_view kArchiveNames = " 7z ace arj gz lzh rar tgz xz z zip zipx ";
 
 bool IsAmong(std::string_view names, const std::string& ending) {
   return !ending.empty() && names.contains(' ' + ending + ' ');
@@ -90,7 +90,7 @@ FileKind KindOfEntry(const decoder::ArchivedFile& file) {
     return {"program_in_archive", kProgram, fmt::format("has \"{}\" in it", file.name), true};
   }
   if (file.is_encrypted) return {"encrypted_archive", kPackedAgain, "has a password"};
-  if (!is_in_folder && IsAmong(kArchiveNames, ending)) {
+  if (!is_in_folder && decoder::HasArchiveName(file.name)) {
     return {"archive_in_archive", kPackedAgain, fmt::format("has \"{}\" in it", file.name)};
   }
   return {};
@@ -110,7 +110,7 @@ FileKind KindOfArchive(const decoder::Archive& archive) {
 FileKind KindByBytes(std::string_view bytes) {
   for (const Magic& magic : kMagics) {
     if (bytes.size() <= magic.offset || !bytes.substr(magic.offset).starts_with(magic.bytes)) continue;
-    return {magic.reason, magic.points, std::string(magic.what), magic.points == kProgram};
+    return {magic.reason, magic.points, std::string(magic.what), magic.points == kProgram, magic.points == kDiskImage};
   }
   if (IsWindowsProgram(bytes)) return {"program_attached", kProgram, "is a Windows program", true};
   if (IsInstaller(bytes)) return {"program_attached", kProgram, "installs a Windows program", true};
@@ -124,7 +124,9 @@ FileKind KindByName(std::string_view name) {
   const std::string ending = mail::FileNameEnding(name);
   // Harmless files are named after a domain or a Content-ID. A real program of that name is found by its bytes.
   if (IsAmong(kRunNames, ending)) return {"script_attached", kScript, "would run", ending != "com"};
-  if (IsAmong(kDiskImageNames, ending)) return {"disk_image_attached", kDiskImage, "is a disk image"};
+  if (IsAmong(kDiskImageNames, ending)) {
+    return {.reason = "disk_image_attached", .points = kDiskImage, .what = "is a disk image", .hides_files = true};
+  }
   if (IsAmong(kMacroNames, ending)) return {"macros_attached", kMacros, "has macros"};
   return {};
 }
@@ -135,11 +137,9 @@ FileKind KindOfFile(std::string_view name, std::string_view bytes) {
   FileKind by_bytes = KindByBytes(bytes);
   FileKind by_name = KindByName(name);
   by_name.is_program = by_bytes.is_program = by_name.is_program || by_bytes.is_program;
+  by_name.hides_files = by_bytes.hides_files =
+      by_name.hides_files || by_bytes.hides_files || decoder::IsUnlistable(name, bytes);
   return by_name.points > by_bytes.points ? std::move(by_name) : std::move(by_bytes);
-}
-
-bool HasArchiveName(std::string_view name) {
-  return IsAmong(kArchiveNames, mail::FileNameEnding(name));
 }
 
 std::optional<FileKind> FindProgramIn(const decoder::Archive& archive) {

@@ -16,13 +16,11 @@ struct FileKind {
   std::string what{};  // For people, behind the file's name: "is a Windows program".
   // A double click runs it, or a file in it. This may be so although `reason` names something with more points.
   bool is_program = false;
+  bool hides_files = false;  // It is a disk image or an archive of a kind that the filter cannot list.
 };
 
 // `bytes` are the first ones of the file, as many as there are. Pure functions of hostile bytes, linear.
 FileKind KindOfFile(std::string_view name, std::string_view bytes);
-
-// Whether a double click on a file of this name opens it as an archive.
-bool HasArchiveName(std::string_view name);
 
 // Returns the first program among the files of an archive.
 std::optional<FileKind> FindProgramIn(const decoder::Archive& archive);

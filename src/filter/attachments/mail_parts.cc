@@ -20,12 +20,6 @@ std::size_t BytesOf(const mail::Parameters& parameters) {
   return bytes;
 }
 
-// A page or a PDF may have the type of a wrapper, and its links count all the same.
-bool IsOnlyWrapper(const MailPart& part) {
-  return mail::MayBeWrapper(part.fields) && part.Format() == learn::AttachedFormat::kOther &&
-         !decoder::NeedsListing(part.bytes);
-}
-
 }  // namespace
 
 bool MailPart::IsAttachment() const {
@@ -61,18 +55,11 @@ void MailParts::OnPart(const mail::EntityWalk::Entity& entity, const mail::MimeP
                       fields.subtype.size() + fields.transfer_encoding.size() + fields.disposition.size();
   if (all_.size() == kPartsMax || parameter_bytes_ > kParameterBytesMax) return NoteLostParts();
   // The content of a wrapper comes next, and may need its memory.
-  if (!all_.empty() && all_.back().bytes.size() > BeginningBytes() && IsOnlyWrapper(all_.back())) {
-    MailPart& wrapper = all_.back();
-    const std::size_t lent_bytes = wrapper.bytes.size() - BeginningBytes();
-    loan_.get_deleter().bytes -= lent_bytes;
-    loan_->bytes_left += lent_bytes;
-    wrapper.bytes.resize(BeginningBytes());
-    wrapper.bytes.shrink_to_fit();
-    wrapper.is_cut = true;
-  }
+  if (!all_.empty() && mail::MayBeWrapper(all_.back().fields)) ShortenLast();
   if (!all_.empty()) earlier_bytes_ += std::min(all_.back().bytes.size(), BeginningBytes());
   all_.push_back({.fields = fields, .has_parts = entity.has_parts, .is_enclosed = entity.is_enclosed});
-  if (fields.subtype.contains("zip") || HasArchiveName(mail::DecodeFileName(fields))) archive_ending_.emplace();
+  if (fields.subtype.contains("zip") || decoder::HasArchiveName(mail::DecodeFileName(fields)))
+    archive_ending_.emplace();
 }
 
 bool MailParts::WantsBody() const {
@@ -89,23 +76,48 @@ void MailParts::OnBody(std::string_view bytes) {
     const std::string_view kept = bytes.substr(0, BeginningBytes() - part.bytes.size());
     part.bytes += kept;
     bytes.remove_prefix(kept.size());
-    part.is_cut = !bytes.empty() && !IsDocument(part);
-    if (bytes.empty() || part.is_cut) return;
+    if (bytes.empty()) return;
+    is_last_an_archive_ = keeps_archives_ && (archive_ending_ || decoder::NeedsListing(part.bytes));
+    part.is_cut = !IsDocument(part);
+    if (part.is_cut) return;
   }
-  std::size_t& lent_bytes = loan_.get_deleter().bytes;
-  const std::size_t wanted = std::min(bytes.size(), kDocumentBytesMax - lent_bytes);
+  const std::size_t wanted = std::min(bytes.size(), RoomOfLast());
   const std::size_t size = std::min(wanted, loan_->bytes_left);
   part.bytes += bytes.substr(0, size);
   part.is_cut = size < bytes.size();
   part.lacked_memory = size < wanted;
-  lent_bytes += size;
+  RoomOfLast() -= size;
+  loan_.get_deleter().bytes += size;
   loan_->bytes_left -= size;
 }
 
 void MailParts::EndPart() {
+  if (all_.empty()) return;
+  MailPart& part = all_.back();
+  part.needs_listing = part.needs_listing || decoder::NeedsListing(part.bytes);
   if (!archive_ending_) return;
-  all_.back().packed_program = FindProgramIn(decoder::ReadZipEnding(*archive_ending_));
+  const decoder::Archive zip = decoder::ReadZipEnding(*archive_ending_);
+  part.packed_program = FindProgramIn(zip);
+  const bool has_more =
+      zip.hides_names || std::ranges::any_of(zip.files, decoder::HasArchiveName, &decoder::ArchivedFile::name);
+  if (has_more && !part.packed_program && !part.bytes.empty()) part.needs_listing = true;
   archive_ending_.reset();
+  ShortenLast();
+}
+
+// Gives back the memory of an archive or a wrapper that has been read. A page or a PDF may have the type of either, and
+// its links count all the same.
+void MailParts::ShortenLast() {
+  MailPart& part = all_.back();
+  if (part.bytes.size() <= BeginningBytes() || part.needs_listing || part.Format() != learn::AttachedFormat::kOther)
+    return;
+  const std::size_t lent_bytes = part.bytes.size() - BeginningBytes();
+  RoomOfLast() += lent_bytes;
+  loan_.get_deleter().bytes -= lent_bytes;
+  loan_->bytes_left += lent_bytes;
+  part.bytes.resize(BeginningBytes());
+  part.bytes.shrink_to_fit();
+  part.is_cut = true;
 }
 
 void MailParts::KeepEnding(std::string_view bytes) {
@@ -122,7 +134,7 @@ std::size_t MailParts::BeginningBytes() const {
 
 bool MailParts::IsDocument(const MailPart& part) const {
   if (loan_ == nullptr || !part.IsAttachment()) return false;
-  if (mail::MayBeWrapper(part.fields) || (keeps_archives_ && decoder::NeedsListing(part.bytes))) return true;
+  if (mail::MayBeWrapper(part.fields) || is_last_an_archive_) return true;
   const learn::AttachedFormat format = part.Format();
   if (format == learn::AttachedFormat::kPdf) return keeps_pdfs_;
   return learn::IsRasterImage(format) ? keeps_images_ : format != learn::AttachedFormat::kOther;

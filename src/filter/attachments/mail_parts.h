@@ -25,6 +25,8 @@ struct MailPart {
   bool is_cut = false;                       // The body goes on.
   bool lacked_memory = false;                // The body is cut because other mails had used up DocumentMemory.
   std::optional<FileKind> packed_program{};  // Found in the directory of a ZIP archive, or by a decoder.
+  bool needs_listing = false;                // It may be an archive whose names only a decoder can read.
+  bool hides_files = false;                  // The decoder has not read all of those names.
 
   // Not the text of a mail, and no container.
   bool IsAttachment() const;
@@ -37,11 +39,12 @@ struct DocumentMemory {
 };
 
 // Collects them while the mail comes, wherever in it they lie. Memory: about 3 MiB at most, and
-// kDocumentBytesMax.
+// kDocumentBytesMax and kArchiveBytesMax.
 class MailParts final : public mail::PartVisitor {
  public:
   static constexpr std::size_t kPartsMax = 1000;
-  static constexpr std::size_t kDocumentBytesMax = 16u << 20;  // Of all documents.
+  static constexpr std::size_t kDocumentBytesMax = 16u << 20;  // Of all documents but archives.
+  static constexpr std::size_t kArchiveBytesMax = 48u << 20;   // More than fits into a mail of the default size.
 
   // Before the first part. Documents are the attachments in which links are looked for, and are kept whole: pages and
   // calendars, and the files that will be decoded by these settings, if any. `memory` outlives this object.
@@ -56,6 +59,7 @@ class MailParts final : public mail::PartVisitor {
   void EndPart();
   // `index` is a position in all().
   void NotePackedProgram(std::size_t index, FileKind program) { all_.at(index).packed_program = std::move(program); }
+  void NoteHiddenFiles(std::size_t index) { all_.at(index).hides_files = true; }
   void NoteLostParts() { is_whole_ = false; }
 
   // The mail itself, then its parts and theirs in the order of the text.
@@ -71,6 +75,8 @@ class MailParts final : public mail::PartVisitor {
   };
 
   void KeepEnding(std::string_view bytes);
+  void ShortenLast();
+  std::size_t& RoomOfLast() { return is_last_an_archive_ ? archive_bytes_left_ : document_bytes_left_; }
   std::size_t BeginningBytes() const;
   bool IsDocument(const MailPart& part) const;
 
@@ -78,6 +84,9 @@ class MailParts final : public mail::PartVisitor {
   std::size_t earlier_bytes_ = 0;              // Of the beginnings of the bodies before the last.
   std::optional<std::string> archive_ending_;  // The latest bytes of the present part, if it is labelled as an archive.
   std::unique_ptr<DocumentMemory, Loan> loan_;
+  std::size_t document_bytes_left_ = kDocumentBytesMax;
+  std::size_t archive_bytes_left_ = kArchiveBytesMax;
+  bool is_last_an_archive_ = false;  // Known once the part goes on behind its beginning.
   bool keeps_pdfs_ = false;
   bool keeps_images_ = false;
   bool keeps_archives_ = false;

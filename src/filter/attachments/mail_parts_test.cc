@@ -45,6 +45,20 @@ TEST(MailParts, SharesTheMemoryForDocumentsAndGivesItBack) {
   EXPECT_EQ(memory.bytes_left, kMemoryBytes);
 }
 
+TEST(MailParts, KeepsALargeArchiveWholeBehindLargeDocuments) {
+  namespace wrapping = mail::wrapping;
+  const std::string filler(MailParts::kDocumentBytesMax + (1u << 20), 'x');
+  DocumentMemory memory;
+  Mail mail;
+  mail.parts.KeepDocuments(&memory, &kOnlyPdfs);
+  mail.Read(wrapping::Mixed({wrapping::Part("application/pdf", "%PDF-" + filler),
+                             wrapping::Part("application/x-rar", "Rar!\x1a\x07" + filler)}));
+  mail.EndReading();
+  EXPECT_TRUE(mail.parts.all().at(1).is_cut);
+  EXPECT_TRUE(mail.parts.all().at(2).needs_listing);
+  EXPECT_FALSE(mail.parts.all().at(2).is_cut);
+}
+
 Mail MailWithWrappedProgram(DocumentMemory* memory) {
   namespace wrapping = mail::wrapping;
   const std::string files = wrapping::File("a.doc", std::string(1u << 20, 'x')) + wrapping::File("run.exe", "MZ");
@@ -84,6 +98,16 @@ TEST(MailParts, KeepsADocumentWholeThatHasTheTypeOfAWrapper) {
                              wrapping::Part("text/plain", "Hello")}));
   mail.EndReading();
   EXPECT_FALSE(mail.parts.all().at(1).is_cut);
+}
+
+TEST(MailParts, LosesNoPartOfAWrapperThatABounceHasCutOff) {
+  namespace wrapping = mail::wrapping;
+  const std::string winmail = wrapping::Winmail(wrapping::File("a.txt", std::string(1000, 'x')));
+  Mail mail;
+  mail.Read("Content-Type: application/ms-tnef\r\nContent-Transfer-Encoding: base64\r\n\r\n" +
+            base::EncodeBase64(winmail.substr(0, 500)) + "\r\n");
+  mail.EndReading();
+  EXPECT_TRUE(mail.parts.is_whole());
 }
 
 TEST(MailParts, IsNotWholeWithoutMemoryForAWrapper) {

@@ -209,7 +209,7 @@ std::optional<Archive> ReadZipDirectory(std::string_view bytes) {
 Archive ReadZipEnding(std::string_view ending) {
   // APPNOTE.TXT 4.3.14 and 4.3.15: the two records of ZIP64 lie between the directory and the last record.
   constexpr std::size_t kZip64Bytes = 56 + 20;
-  Archive archive;
+  Archive archive{.hides_names = true};
   std::size_t end = ending.rfind(kZipEnd);
   if (end == std::string_view::npos) return archive;
   base::Decoder record(ending.substr(end));
@@ -220,9 +220,12 @@ Archive ReadZipEnding(std::string_view ending) {
   const std::size_t begin = ending.find(kZipDirectoryEntry, end - std::min(end, directory_bytes));
   if (begin >= end) return archive;
   base::Decoder directory(ending.substr(begin, end - begin));
-  while (const std::optional<DirectoryEntry> entry = TakeDirectoryEntry(&directory)) {
+  while (directory.remaining() > 0) {
+    const std::optional<DirectoryEntry> entry = TakeDirectoryEntry(&directory);
+    if (!entry) return archive;
     archive.files.push_back(entry->file);
   }
+  archive.hides_names = end - begin != directory_bytes;
   return archive;
 }
 

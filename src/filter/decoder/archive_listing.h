@@ -1,9 +1,7 @@
-// The names in an archive that has no directory for archive.h to read, such as 7z and tar. The one place that calls
-// libarchive.
+// The names in an archive that archive.h cannot read to its end, such as 7z, tar, or a ZIP with archives in it. The one
+// place that calls libarchive.
 #pragma once
 
-#include <cstddef>
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -14,10 +12,17 @@ namespace filter::decoder {
 // Whether these first bytes are those of 7z, RAR, tar or LHA, or of a compressed stream.
 bool NeedsListing(std::string_view beginning);
 
+// Whether a double click on a file of this name opens it as an archive.
+bool HasArchiveName(std::string_view name);
+
+// Whether an unpacking program may find files in it that ListArchive() cannot: ACE, ARJ, and RAR behind other bytes.
+bool IsUnlistable(std::string_view name, std::string_view beginning);
+
 // Returns a line for the first file with each ending, inside and outside folders, so that many files of one kind
-// cannot crowd out another. A compressed stream without a name of its own gives no line. Returns nullopt if no name
-// can be read. Only a confined process calls this, in a UTF-8 locale.
-std::optional<std::string> ListArchive(std::string_view file);
+// cannot crowd out another. The files of inner archives count as lying beside them. A compressed stream without a name
+// of its own gives no line. A last line says if some names could not be read. Only a confined process calls this, in a
+// UTF-8 locale.
+std::string ListArchive(std::string_view file);
 
 // Reads the lines of ListArchive(), whose process may have been taken over by its file. Views into `lines`.
 Archive ParseListing(std::string_view lines);

@@ -10,20 +10,22 @@
 namespace filter::decoder {
 namespace {
 
-std::string PackedBy(int format, int filter, const std::vector<std::string>& names) {
+std::string PackedBy(int format, int filter, const std::vector<std::string>& names,
+                     const std::string& content = "text") {
   std::string bytes(1u << 20, '\0');
   std::size_t size = 0;
   ::archive* const writer = archive_write_new();
   archive_write_set_format(writer, format);
   archive_write_add_filter(writer, filter);
+  archive_write_set_bytes_in_last_block(writer, 1);
   archive_write_open_memory(writer, bytes.data(), bytes.size(), &size);
   for (const std::string& name : names) {
     archive_entry* const entry = archive_entry_new();
     archive_entry_set_pathname(entry, name.c_str());
     archive_entry_set_filetype(entry, AE_IFREG);
-    archive_entry_set_size(entry, 4);
+    archive_entry_set_size(entry, static_cast<la_int64_t>(content.size()));
     archive_write_header(writer, entry);
-    archive_write_data(writer, "text", 4);
+    archive_write_data(writer, content.data(), content.size());
     archive_entry_free(entry);
   }
   archive_write_free(writer);
@@ -49,9 +51,33 @@ TEST(ArchiveListing, GivesNoLineForAStreamWithoutAName) {
   EXPECT_EQ(ListArchive(PackedBy(ARCHIVE_FORMAT_RAW, ARCHIVE_FILTER_BZIP2, {"report.xml"})), "");
 }
 
-TEST(ArchiveListing, FailsWhereTheNamesAreCutOff) {
+TEST(ArchiveListing, SaysIfSomeNamesCannotBeRead) {
   const std::string file = PackedBy(ARCHIVE_FORMAT_7ZIP, ARCHIVE_FILTER_NONE, {"viewer.exe"});
-  EXPECT_EQ(ListArchive(file.substr(0, 40)), std::nullopt);
+  EXPECT_TRUE(ParseListing(ListArchive(file.substr(0, 40))).hides_names);
+  std::string tar = PackedBy(ARCHIVE_FORMAT_TAR_USTAR, ARCHIVE_FILTER_NONE, {"a.txt", "b.txt", "viewer.exe"});
+  tar[1024] = 'x';  // The second header no longer matches its checksum.
+  EXPECT_EQ(ListArchive(tar), "-a.txt\n?\n");
+  EXPECT_EQ(ListArchive(PackedBy(ARCHIVE_FORMAT_ZIP, ARCHIVE_FILTER_NONE, {"old.arj"})), "-old.arj\n?\n");
+}
+
+TEST(ArchiveListing, MissesNoNameOfAnArchiveThatEndsWithinAFile) {
+  const std::string tar = PackedBy(ARCHIVE_FORMAT_TAR_USTAR, ARCHIVE_FILTER_NONE, {"a.jpg"}, std::string(9000, 'x'));
+  EXPECT_EQ(ListArchive(tar.substr(0, 5000)), "-a.jpg\n");
+  const std::string zip = PackedBy(ARCHIVE_FORMAT_ZIP, ARCHIVE_FILTER_NONE, {"a.jpg", "b.jpg"});
+  EXPECT_EQ(ListArchive(zip.substr(0, zip.find("b.jpg"))), "-a.jpg\n");
+}
+
+TEST(ArchiveListing, OpensInnerArchivesUpToFourLevels) {
+  std::string file = PackedBy(ARCHIVE_FORMAT_7ZIP, ARCHIVE_FILTER_NONE, {"run.bat"});
+  EXPECT_EQ(ListArchive(PackedBy(ARCHIVE_FORMAT_ZIP, ARCHIVE_FILTER_NONE, {"src/a.7z"}, file)),
+            "-src/a.7z\n-src/run.bat\n");
+  for (int depth = 2; depth <= 5; ++depth) {
+    file = PackedBy(ARCHIVE_FORMAT_ZIP, ARCHIVE_FILTER_NONE, {"a.zip"}, file);
+    EXPECT_EQ(ListArchive(file), depth <= 4 ? "-a.zip\n-run.bat\n" : "-a.zip\n?\n") << depth;
+  }
+  const std::string stream = PackedBy(ARCHIVE_FORMAT_RAW, ARCHIVE_FILTER_XZ, {"x"});
+  EXPECT_EQ(ListArchive(PackedBy(ARCHIVE_FORMAT_ZIP, ARCHIVE_FILTER_NONE, {"a.exe.xz"}, stream)),
+            "-a.exe.xz\n-a.exe\n");
 }
 
 TEST(ArchiveListing, ParsesOnlyWholeLines) {

@@ -33,6 +33,8 @@ namespace {
 constexpr int kDecoderNiceness = 5;
 // No mail waits for the text of a document.
 constexpr int kDocumentNiceness = 19;
+// A compressed tar file is unpacked to its end, and one that takes too long goes to Junk.
+constexpr std::chrono::seconds kListingCpuTimeMax{3};
 // Two square pages of 1,754 pixels a side take 6 MB.
 constexpr std::size_t kPopplerOutputBytesMax = 8u << 20;
 
@@ -116,7 +118,8 @@ Reply FileDecoding::OfImage() {
 }
 
 Reply FileDecoding::OfArchive() {
-  FindLines(file_, ListArchive);
+  const Sandbox::Files files{.input = file_, .output = output_, .output_bytes_max = kLinkLinesBytesMax};
+  Note("the decoder", sandbox_->Call(ListArchive, files, kListingCpuTimeMax));
   return reply_;
 }
 

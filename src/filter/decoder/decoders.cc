@@ -57,7 +57,9 @@ Decoders::Decoders(const std::string& program, const base::Clock* clock, base::M
 async::Task<void> Decoders::Decode(std::vector<File>* files, const Settings* settings, Lane lane) {
   std::vector<Pending> pending;
   for (File& file : *files) {
-    if (Recall(pending.emplace_back(Pending{&file, mail::HexDigestOf(file.bytes)}))) pending.pop_back();
+    // The same bytes can be an image and an archive, with different results.
+    std::string digest = fmt::format("{}{}", std::to_underlying(file.format), mail::HexDigestOf(file.bytes));
+    if (Recall(pending.emplace_back(Pending{&file, std::move(digest)}))) pending.pop_back();
   }
   if (pending.empty()) co_return;
   // Jobs start in the order of their deadlines, so none waits for longer than its own.

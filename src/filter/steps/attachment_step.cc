@@ -34,7 +34,8 @@ bool IsPlainText(std::string_view header) {
 struct Worst {
   FileKind kind{};
   std::string file{};
-  std::optional<std::string> program{};  // The name of the first.
+  std::optional<std::string> program{};   // The name of the first.
+  std::optional<std::string> unlisted{};  // The name of the first archive or disk image whose files are not all known.
 };
 
 Worst WorstOf(const MailParts& parts) {
@@ -43,6 +44,7 @@ Worst WorstOf(const MailParts& parts) {
     if (part.has_parts) continue;
     std::string name = mail::DecodeFileName(part.fields);
     FileKind kind = KindOfFile(name, part.bytes);
+    if ((part.hides_files || kind.hides_files) && !worst.unlisted) worst.unlisted = name;
     if (part.packed_program && !kind.is_program) kind = *part.packed_program;
     if (kind.is_program && !worst.program) worst.program = name;
     if (kind.points <= worst.kind.points) continue;
@@ -61,7 +63,14 @@ async::Task<void> AttachmentStep::Look(const Mail* mail, net::Resolver*, Finding
   const MailParts& parts = mail->parts;
   if (parts.is_whole() && IsPlainText(mail->header())) co_return;
   const Worst worst = WorstOf(parts);
-  findings->program = worst.program;
+  // A sender who hides the files must not fare better than one who shows a program.
+  if (worst.program) {
+    findings->program = fmt::format("the program \"{}\"", *worst.program);
+  } else if (worst.unlisted) {
+    findings->program = fmt::format("\"{}\", which cannot be checked for programs", *worst.unlisted);
+  } else if (!parts.is_whole()) {
+    findings->program = "parts that cannot be checked for programs";
+  }
   // One is enough.
   if (!parts.is_whole() && worst.kind.points < kPointsOfUnread) {
     findings->Add("parts_unread", kPointsOfUnread, "the filter cannot read all its parts");

@@ -120,10 +120,11 @@ class TnefReader {
       if (in.ok()) TakeAttribute(id, data);
       in.U16();
     }
-    if (!in.ok() || attachments_.size() > kTnefFilesMax) out_.is_whole = false;
+    if (attachments_.size() > kTnefFilesMax) out_.is_whole = false;
     attachments_.resize(std::min(attachments_.size(), kTnefFilesMax));
     ChooseBody();
     for (const MapiValues& attachment : attachments_) AddFile(attachment);
+    if (!in.ok()) out_.lacks_only_end = std::exchange(out_.is_whole, false);
     return std::move(out_);
   }
 

@@ -23,7 +23,8 @@ struct Tnef {
   std::string body{};  // UTF-8.
   bool is_html = false;
   std::vector<TnefFile> files{};
-  bool is_whole = true;  // False: it is damaged or beyond a limit, and may have more than this.
+  bool is_whole = true;         // False: it is damaged or beyond a limit, and may have more than this.
+  bool lacks_only_end = false;  // It is not whole only because its bytes end too early.
 };
 
 // By its first bytes.

@@ -44,7 +44,7 @@ void UnpackingVisitor::EndPart() {
   const EntityWalk::Entity entity = std::move(wrapper_->entity);
   const Unwrapped unwrapped = opener_->Open(wrapper_->fields, wrapper_->body);
   wrapper_.reset();
-  is_exact_ = is_exact_ && unwrapped.is_whole;
+  is_exact_ = is_exact_ && (unwrapped.is_whole || unwrapped.lacks_only_end);
   if (unwrapped.entity.empty()) return;
   UnpackingVisitor inner(visitor_, opener_);
   inner.around_ = &entity;

@@ -93,7 +93,8 @@ void AppendOutlookBody(const Tnef& tnef, const std::vector<TnefFile>& pictures, 
 
 Unwrapped UnwrapTnef(std::string_view bytes) {
   Tnef tnef = ReadTnef(bytes);
-  Unwrapped out{.has_outlook_body = !Trim(tnef.body).empty(), .is_whole = tnef.is_whole};
+  Unwrapped out{
+      .has_outlook_body = !Trim(tnef.body).empty(), .is_whole = tnef.is_whole, .lacks_only_end = tnef.lacks_only_end};
   if (!out.has_outlook_body && tnef.files.empty()) return out;
   std::vector<TnefFile> pictures;
   std::vector<TnefFile> files;
