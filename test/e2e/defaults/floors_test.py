@@ -29,6 +29,31 @@ def with_program(subject, author=PARTNER, name="viewer.exe", content=b"MZ" + byt
     return message(subject, author, fields="MIME-Version: 1.0\r\nContent-Type: multipart/mixed; boundary=b\r\n", body=body)
 
 
+def zip_of(files: dict[str, bytes]) -> bytes:
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w") as archive:
+        for name, content in files.items():
+            archive.writestr(name, content)
+    return packed.getvalue()
+
+
+def tar_of(files: dict[str, bytes]) -> bytes:
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w") as archive:
+        for name, content in files.items():
+            entry = tarfile.TarInfo(name)
+            entry.size = len(content)
+            archive.addfile(entry, io.BytesIO(content))
+    return packed.getvalue()
+
+
+def with_files(subject: str, files: dict[str, bytes]) -> str:
+    mail = email.message_from_string(message(subject), policy=email.policy.SMTP)
+    for name, content in files.items():
+        mail.add_attachment(content, "application", "octet-stream", filename=name)
+    return mail.as_string()
+
+
 def answer_to(site, text, **envelope):
     try:
         site.receive(text, **envelope)
@@ -78,22 +103,12 @@ class Floors(unittest.TestCase):
         self.assertEqual(self.site.folder_of("As promised"), "INBOX")
 
     def test_a_program_behind_a_large_file_in_a_zip_goes_to_junk(self):
-        packed = io.BytesIO()
-        with zipfile.ZipFile(packed, "w") as archive:
-            archive.writestr("scan.jpg", bytes(700_000))
-            archive.writestr("invoice.exe", "MZ")
-        self.site.receive(with_program("Scans", name="scans.zip", content=packed.getvalue()))
+        self.site.receive(with_program("Scans", name="scans.zip", content=zip_of({"scan.jpg": bytes(700_000), "invoice.exe": b"MZ"})))
         self.assert_in_junk_because("Scans", "a stranger has attached the program")
 
     def test_a_program_in_a_compressed_file_goes_to_junk_and_a_document_does_not(self):
         def tar_with(last):
-            packed = io.BytesIO()
-            with tarfile.open(fileobj=packed, mode="w:gz") as archive:
-                for name, content in (("scan.jpg", os.urandom(200_000)), (last, b"MZ")):
-                    entry = tarfile.TarInfo(name)
-                    entry.size = len(content)
-                    archive.addfile(entry, io.BytesIO(content))
-            return packed.getvalue()
+            return gzip.compress(tar_of({"scan.jpg": os.urandom(200_000), last: b"MZ"}))
         for name, content in (("scans.tgz", tar_with("März.exe")), ("viewer.exe.xz", lzma.compress(b"MZ"))):
             self.site.receive(with_program(name, name=name, content=content))
             self.assert_in_junk_because(name, "a stranger has attached the program")
@@ -106,12 +121,35 @@ class Floors(unittest.TestCase):
             stream.write(b"MZ")
         cases = {"Name inside": (named.getvalue(), ["viewer.exe.gz"]), "Twice": (lzma.compress(b"MZ"), ["notes.txt.xz", "viewer.exe.xz"])}
         for subject, (content, names) in cases.items():
-            mail = email.message_from_string(message(subject, "stranger@far.test"), policy=email.policy.SMTP)
-            for name in names:
-                mail.add_attachment(content, "application", "octet-stream", filename=name)
-            self.site.receive(mail.as_string())
+            self.site.receive(with_files(subject, dict.fromkeys(names, content)))
             self.assertEqual(self.site.folder_of(subject), "Junk")
             self.assertIn('has "viewer.exe" in it', self.site.run("trace", "--subject", subject).stdout)
+
+    def test_neither_size_nor_number_nor_depth_hides_a_program_or_costs_a_document_the_inbox(self) -> None:
+        for last in ("viewer.exe", "notes.txt"):
+            notes = {f"notes/of/a/long/meeting/{number}.txt": b"" for number in range(9000)}
+            cases = {
+                "Large": {"scans.tar": tar_of({"scan.jpg": bytes(17 << 20), last: b"text"})},
+                "Many": {f"{number}.gz": gzip.compress(b"%d" % number) for number in range(40)} | {"last.tar": tar_of({last: b"text"})},
+                "Inner": {"outer.zip": zip_of({"scan.jpg": bytes(100_000), "old/inner.zip": zip_of({last: b"text"})})},
+                "Long directory": {"all.zip": zip_of(dict(list(notes.items())[:300]) | {last: b"text"} | dict(list(notes.items())[300:]))},
+            }
+            for case, files in cases.items():
+                with self.subTest(subject := f"{case} with {last}"):
+                    self.site.receive(with_files(subject, files))
+                    if last == "viewer.exe":
+                        self.assert_in_junk_because(subject, "a stranger has attached the program")
+                    else:
+                        self.assertEqual(self.site.folder_of(subject), "INBOX")
+
+    def test_an_archive_with_encrypted_names_goes_to_junk_until_the_recipient_has_written_to_its_sender(self) -> None:
+        # A RAR 4 archive whose main header has the flag for encrypted headers.
+        rar = bytes.fromhex("526172211a0700ce997380000d00000000000000") + bytes(range(64))
+        self.site.receive(with_program("Sealed", "tax@far.test", "tax.rar", rar), sender="tax@far.test")
+        self.assert_in_junk_because("Sealed", 'a stranger has attached "tax.rar", which cannot be checked')
+        self.site.submit(message("Please send the return", ANN, "tax@far.test"), "tax@far.test")
+        self.site.receive(with_program("Your return", "tax@far.test", "tax.rar", rar), sender="tax@far.test")
+        self.assertEqual(self.site.folder_of("Your return"), "INBOX")
 
     def test_gtube_is_spam(self):
         self.site.receive(message("Test", body=GTUBE + "\r\n"))
