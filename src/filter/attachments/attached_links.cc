@@ -231,6 +231,7 @@ void AttachmentWalk::ReadListing(const decoder::Decoders::File& file, const Orig
   const std::string name = mail::DecodeFileName(part.fields);
   const std::string_view stem = std::string_view(name).substr(0, name.rfind('.'));
   const bool is_named_by_stem = archive.files.empty() || mail::FileNameEnding(name) == "gz";
+  if (is_named_by_stem && decoder::MayBeUnlistable(stem)) parts_->NoteHiddenFiles(IndexOf(part));
   const FileKind of_stem = KindOfFile(stem, {});
   if (is_named_by_stem && (of_stem.is_program || of_stem.hides_files)) archive.files.push_back({.name = stem});
   if (std::optional<FileKind> program = FindProgramIn(archive))

@@ -59,6 +59,11 @@ std::optional<std::string> ReadBytesOfEntry(::archive* reader) {
   }
 }
 
+// Whether the reader has failed because the archive is cut off within a file. 7z is read from its end.
+bool EndsInFile(::archive* reader, std::string_view file) {
+  return archive_format(reader) != ARCHIVE_FORMAT_7ZIP && std::cmp_equal(archive_filter_bytes(reader, -1), file.size());
+}
+
 // Whether the reader has failed because a ZIP archive is cut off within the header of a file.
 bool EndsInZipHeader(::archive* reader, std::string_view file) {
   constexpr la_int64_t kHeaderBytesMax = 256;
@@ -74,6 +79,7 @@ class ArchiveLister {
     const ArchiveReader reader = MakeArchiveReader();
     if (archive_read_open_memory(reader.get(), file.data(), file.size()) != ARCHIVE_OK) return false;
     const std::string folder = path.substr(0, path.rfind('/') + 1);
+    const std::string stem = path.substr(0, path.rfind('.'));  // What a compressed stream unpacks to.
     bool is_complete = true;
     for (;;) {
       archive_entry* entry = nullptr;
@@ -82,15 +88,15 @@ class ArchiveLister {
       if (status < ARCHIVE_WARN || status == ARCHIVE_RETRY) return is_complete && EndsInZipHeader(reader.get(), file);
       const std::string name = NameOfEntry(entry);
       const bool is_stream = archive_format(reader.get()) == ARCHIVE_FORMAT_RAW;
-      if (is_stream && !path.empty()) AddLine(path.substr(0, path.rfind('.')), /*is_encrypted=*/false);
+      if (is_stream && !stem.empty()) AddLine(stem, /*is_encrypted=*/false);
+      if (is_stream && MayBeUnlistable(stem)) return false;
       if (is_stream && name == "data") return true;  // libarchive's name for a stream that has none.
       if (archive_entry_filetype(entry) == AE_IFDIR) continue;
       AddLine(folder + name, archive_entry_is_encrypted(entry) != 0);
       if (HasArchiveName(name)) is_complete = AddInner(reader.get(), folder + name, depth + 1) && is_complete;
       if (is_stream) return is_complete;
       // A bounce may quote only the beginning of an archive. No file can follow the one in which the bytes end.
-      if (archive_read_data_skip(reader.get()) < ARCHIVE_WARN)
-        return is_complete && std::cmp_equal(archive_filter_bytes(reader.get(), -1), file.size());
+      if (archive_read_data_skip(reader.get()) < ARCHIVE_WARN) return is_complete && EndsInFile(reader.get(), file);
     }
   }
   const std::string& lines() const { return lines_; }
@@ -134,10 +140,13 @@ bool HasArchiveName(std::string_view name) {
   return std::ranges::count(kEndings, mail::FileNameEnding(name)) > 0;
 }
 
-bool IsUnlistable(std::string_view name, std::string_view beginning) {
+bool MayBeUnlistable(std::string_view name) {
   const std::string ending = mail::FileNameEnding(name);
-  if (ending != "ace" && ending != "arj" && ending != "rar") return false;
-  return !beginning.empty() && !beginning.starts_with("PK") && !NeedsListing(beginning);
+  return ending == "ace" || ending == "arj" || ending == "rar";
+}
+
+bool IsUnlistable(std::string_view name, std::string_view beginning) {
+  return MayBeUnlistable(name) && !beginning.empty() && !beginning.starts_with("PK") && !NeedsListing(beginning);
 }
 
 std::string ListArchive(std::string_view file) {

@@ -15,7 +15,10 @@ bool NeedsListing(std::string_view beginning);
 // Whether a double click on a file of this name opens it as an archive.
 bool HasArchiveName(std::string_view name);
 
-// Whether an unpacking program may find files in it that ListArchive() cannot: ACE, ARJ, and RAR behind other bytes.
+// Whether unpacking programs open a file of this name although ListArchive() does not know its first bytes: ACE, ARJ,
+// and RAR behind other bytes.
+bool MayBeUnlistable(std::string_view name);
+// Whether the file has such a name and such bytes.
 bool IsUnlistable(std::string_view name, std::string_view beginning);
 
 // Returns a line for the first file with each ending, inside and outside folders, so that many files of one kind

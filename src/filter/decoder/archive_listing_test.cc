@@ -78,6 +78,8 @@ TEST(ArchiveListing, OpensInnerArchivesUpToFourLevels) {
   const std::string stream = PackedBy(ARCHIVE_FORMAT_RAW, ARCHIVE_FILTER_XZ, {"x"});
   EXPECT_EQ(ListArchive(PackedBy(ARCHIVE_FORMAT_ZIP, ARCHIVE_FILTER_NONE, {"a.exe.xz"}, stream)),
             "-a.exe.xz\n-a.exe\n");
+  EXPECT_TRUE(
+      ParseListing(ListArchive(PackedBy(ARCHIVE_FORMAT_ZIP, ARCHIVE_FILTER_NONE, {"a.arj.xz"}, stream))).hides_names);
 }
 
 TEST(ArchiveListing, ParsesOnlyWholeLines) {

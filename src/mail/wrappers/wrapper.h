@@ -23,8 +23,8 @@ struct Unwrapped {
   // The entity is a multipart/mixed whose first part is a body, which the text before the wrapper may repeat.
   bool has_outlook_body = false;
   bool is_whole = true;  // False: the wrapper is damaged or beyond a limit, and may hold more.
-  bool lacks_only_end =
-      false;  // It is not whole only because it is cut off, as in a bounce. No reader finds more in it.
+  // The wrapper is not whole only because it is cut off, as in a bounce. No reader finds more in it.
+  bool lacks_only_end = false;
 };
 
 // Opens the wrappers of one message, within the limits that they share.

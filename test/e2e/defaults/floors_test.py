@@ -151,6 +151,10 @@ class Floors(unittest.TestCase):
         self.site.receive(with_program("Your return", "tax@far.test", "tax.rar", rar), sender="tax@far.test")
         self.assertEqual(self.site.folder_of("Your return"), "INBOX")
 
+    def test_compression_hides_no_archive_that_cannot_be_listed(self) -> None:
+        self.site.receive(with_files("Old format", {"bill.arj.gz": gzip.compress(b"text")}))
+        self.assert_in_junk_because("Old format", 'a stranger has attached "bill.arj.gz", which cannot be checked')
+
     def test_gtube_is_spam(self):
         self.site.receive(message("Test", body=GTUBE + "\r\n"))
         self.assert_in_junk_because("Test", "it has the test string GTUBE")
