@@ -132,12 +132,12 @@ class CopySorter {
   }
 
   // The class of a redirect is that of its account's copy, and the class of a list's batch only gets it here. Neither
-  // decides for a list, or for those behind an alias or a list.
+  // decides for a list, or for those behind an alias or a list. An archive is delivered with the mail, as in AddOwn().
   void AddAsStranger(std::uint32_t index) {
     const mail::Recipient& recipient = claim_.envelope.recipients[index];
     const bool is_led_to = recipient.role == mail::Role::kListPost || !recipient.sent_to.empty();
     const bool is_spam = common_ && mail::IsSpamClass(common_->cls) && stored_.approval() == mail::Approval::kNone;
-    if (!is_led_to || !is_spam || !mail::HasPersonalVerdicts(claim_.envelope.fields))
+    if (!is_led_to || !is_spam || mail::IsArchive(recipient.role) || !mail::HasPersonalVerdicts(claim_.envelope.fields))
       return AddCommon(index, claim_.cls);
     if (common_->cls == mail::Class::kHeld && mail::HasOwnVerdict(recipient.role) && !IsReleased(index))
       return quarantined_.push_back(index);

@@ -17,7 +17,7 @@
 
 namespace filter::sender {
 
-// These two are stored: never renumber.
+// The states of SPF and DMARC are stored: never renumber.
 constexpr Spf::State LastOf(Spf::State /*any*/) {
   return Spf::State::kPermError;
 }
