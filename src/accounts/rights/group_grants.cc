@@ -30,7 +30,7 @@ class GrantUpdate {
       : site_(site), mail_(site->mail), owner_(std::move(owner)), row_(std::move(row)), wanted_(std::move(wanted)) {}
 
   Task<Result<std::string>> Run() {
-    ASSIGN_OR_CO_RETURN(list_, co_await gateway::ReadAccessList(mail_, owner_.id));
+    ASSIGN_OR_CO_RETURN(list_, co_await gateway::ReadAccessListWithPlaceholders(mail_, owner_.id));
     Plan();
     std::set<std::string> members;
     for (const auto& [user, rights] : wanted_.rights) members.insert(user);
