@@ -212,15 +212,13 @@ class CopySorter {
 
 async::Task<void> DeliverInParts(const QueuedJudging* judging, Courier* courier, queue::Claim claim,
                                  std::vector<queue::RecipientOutcome>* outcomes) {
-  using queue::RecipientOutcome;
   CopySorter sorter(judging, &claim);
   const base::Result<> sorted = co_await sorter.Run();
   // The courier knows what becomes of a mail whose bytes are lost.
   if (sorted || sorted.error().code() == base::Errc::kNotFound || sorted.error().code() == base::Errc::kCorrupt)
     sorter.PassUnjudged();
   for (const auto& [recipient, account] : sorter.unjudged())
-    outcomes->push_back(
-        RecipientOutcome::Own(recipient, queue::Outcome::kRetryLater, "4.3.0", sorted.error().message()));
+    outcomes->push_back(OutcomeOfFailure(recipient, sorted.error()));
   for (const std::uint32_t recipient : sorter.quarantined()) {
     outcomes->push_back({.recipient = recipient,
                          .outcome = queue::Outcome::kQuarantined,

@@ -20,7 +20,8 @@ std::vector<std::uint32_t> CopiesHeldByFilter(const QueuedMail& mail) {
   return copies;
 }
 
-// No archive can get a mail that neither the volume nor a replica can read, so its entry would stay for ever.
+// Returns whether neither this node nor any replica that answers can read the mail. No archive can get such a mail, so
+// its entry would stay for ever.
 async::Task<bool> AreBytesLost(MailQueue* queue, QueueId id, std::uint64_t size_bytes) {
   for (std::uint64_t offset = 0; offset < size_bytes; offset += replog::BodyWriter::kPartBytes) {
     const auto piece = co_await queue->ReadBody(id, offset, replog::BodyWriter::kPartBytes);
