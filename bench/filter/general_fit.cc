@@ -55,9 +55,9 @@ Terms FitTerms(const std::vector<TrainingMail>& mails, const std::vector<Trainin
     const TrainingMail& mail = mails[i];
     const double weight = roles[i].content_weight;
     if (weight == 0 || roles[i].fold == without_fold) continue;
-    words.push_back({&mail.features.words, mail.is_spam, weight});
+    words.push_back({mail.features.lead(), mail.is_spam, weight});
     if (mail.features.markup.empty()) continue;
-    markup.push_back({&mail.features.markup, mail.is_spam, weight});
+    markup.push_back({mail.features.markup, mail.is_spam, weight});
     markup_of_kind[mail.is_spam ? 1 : 0] += weight;
   }
   // That a message is HTML at all must say nothing.
@@ -66,7 +66,7 @@ Terms FitTerms(const std::vector<TrainingMail>& mails, const std::vector<Trainin
 }
 
 Row RowOf(const TrainingMail& mail, const TrainingRole& role, const Terms& terms) {
-  const double words = terms.words.Score(mail.features.words);
+  const double words = terms.words.Score(mail.features.lead());
   const double markup = terms.markup.Score(mail.features.markup);
   Row row{.values = {1, std::max(words, 0.0), std::min(words, 0.0), std::max(markup, 0.0), std::min(markup, 0.0)},
           .is_spam = mail.is_spam,

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <iostream>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -21,7 +22,8 @@ using filter::signals::DomainLists;
 using filter::signals::FoundSignal;
 
 // Copies that differ in a few words mostly have the same six smallest hashes.
-std::uint64_t CampaignOf(std::vector<std::uint32_t> hashes) {
+std::uint64_t CampaignOf(std::span<const std::uint32_t> lead) {
+  std::vector<std::uint32_t> hashes(lead.begin(), lead.end());
   std::ranges::sort(hashes);
   hashes.resize(6);
   std::uint64_t campaign = 0;
@@ -41,7 +43,7 @@ bench::TrainingMail ReadTrainingMail(const std::string& path, bool is_spam, bool
   }
   std::string begin((text.has_html() ? text.html_text() : text.own_text()).substr(0, 2000));
   std::ranges::replace_if(begin, [](unsigned char c) { return c < ' '; }, ' ');
-  std::cout << CampaignOf(mail.features.words) << ' ' << begin << '\n';
+  std::cout << CampaignOf(mail.features.lead()) << ' ' << begin << '\n';
   return mail;
 }
 

@@ -32,8 +32,8 @@ std::vector<Cell> MakeCells(const std::vector<TermExample>& examples, const Term
   double all_good = 1;
   double all_spam = 1;
   for (const TermExample& example : examples) {
-    (example.is_spam ? all_spam : all_good) += example.weight * static_cast<double>(example.hashes->size());
-    for (const std::uint32_t hash : *example.hashes) {
+    (example.is_spam ? all_spam : all_good) += example.weight * static_cast<double>(example.hashes.size());
+    for (const std::uint32_t hash : example.hashes) {
       Counts& of_cell = counts[term.CellOf(hash)];
       (example.is_spam ? of_cell.spam : of_cell.good) += static_cast<float>(example.weight);
       of_cell.mails += 1;
@@ -63,18 +63,18 @@ void Refit(const TermExample& example, const Term& term, const TermOptions& opti
            std::vector<Cell>* cells) {
   float sum = 0;
   float freedom = 0;
-  for (const std::uint32_t hash : *example.hashes) {
+  for (const std::uint32_t hash : example.hashes) {
     const Cell& cell = (*cells)[term.CellOf(hash)];
     sum += cell.weight;
     freedom += cell.freedom;
   }
   const double sign = example.is_spam ? 1 : -1;
-  const double scale = Term::ScaleOf(example.hashes->size());
+  const double scale = Term::ScaleOf(example.hashes.size());
   const double square = scale * scale * freedom;
   const double margin = sign * (scale * sum + options.intercept) - *share * square;
   const double best = SolveShare(options.cost * example.weight, margin, square);
   const auto change = static_cast<float>((best - std::exchange(*share, best)) * sign * scale);
-  for (const std::uint32_t hash : *example.hashes) {
+  for (const std::uint32_t hash : example.hashes) {
     Cell& cell = (*cells)[term.CellOf(hash)];
     cell.weight += change * cell.freedom;
   }

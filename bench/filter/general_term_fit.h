@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "filter/learn/general_model.h"
@@ -9,7 +10,7 @@
 namespace bench {
 
 struct TermExample {
-  const std::vector<std::uint32_t>* hashes = nullptr;
+  std::span<const std::uint32_t> hashes;
   bool is_spam = false;
   double weight = 0;
 };

@@ -7,6 +7,7 @@
 
 #include "mail/ascii.h"
 #include "mail/text/charset.h"
+#include "mail/text/confusables.h"
 
 namespace filter {
 namespace {
@@ -51,7 +52,7 @@ bool LooksLikeSignUp(std::string_view subject, std::string_view text) {
   std::string words = " ";
   words.append(subject.substr(0, kSignUpBytesRead)).append(" ").append(mail::Trim(text).substr(0, kSignUpBytesRead));
   const bool is_ascii = mail::IsAscii(words);
-  words = is_ascii ? mail::LowerAscii(words) : mail::FoldUtf8(words);
+  words = is_ascii ? mail::LowerAscii(words) : mail::FoldUtf8(mail::WithoutDisguise(words));
   std::ranges::replace_if(
       words, [](char c) { return c != '-' && !mail::IsAsciiAlnum(c) && !mail::IsHighByte(c); }, ' ');
   for (std::size_t at = 0; at != std::string::npos; at = words.find(' ', at + 1)) {

@@ -17,6 +17,9 @@ using base::Error;
 
 constexpr std::string_view kMagic = "PHgenml3";
 constexpr int kTermBitsMax = 24;
+constexpr std::size_t kPassageStepsMax = GeneralFeatures::kLeadWords / GeneralFeatures::kStepWords;
+// The worst of many passages scores higher than its message, in good mail too. With more, firms' mail nears Junk.
+constexpr double kShareOfPassage = 0.75;
 
 const unsigned char kBuiltInModel[] = {
 #embed "general_model.bin"
@@ -47,16 +50,47 @@ double GeneralModel::Term::ScaleOf(std::size_t feature_count) {
   return 1 / std::sqrt(static_cast<double>(feature_count + kPadding));
 }
 
-double GeneralModel::Term::Score(const std::vector<std::uint32_t>& hashes) const {
+int GeneralModel::Term::SumOf(std::span<const std::uint32_t> hashes) const {
   int sum = 0;
   for (const std::uint32_t hash : hashes) sum += weights[CellOf(hash)];
+  return sum;
+}
+
+double GeneralModel::Term::ScoreOfSum(int sum, std::size_t feature_count) const {
   // Spam of one line is common, and so are good notes of one line that happen to have a word of it.
-  const double sureness = std::min(1.0, static_cast<double>(hashes.size()) / features_to_be_sure);
-  return step * sum * ScaleOf(hashes.size()) * sureness;
+  const double sureness = std::min(1.0, static_cast<double>(feature_count) / features_to_be_sure);
+  return step * sum * ScaleOf(feature_count) * sureness;
+}
+
+// A passage is the subject with any run of steps that has enough features to be sure. Quotations are left out.
+double GeneralModel::Term::ScoreOfText(const GeneralFeatures& features) const {
+  struct Total {
+    int sum = 0;
+    std::size_t count = 0;
+  };
+  const std::span<const std::uint32_t> words = features.words;
+  std::vector<Total> totals(1);  // Of all steps before each.
+  totals.reserve(features.steps.size() + 1);
+  std::size_t begin = features.subject_end;
+  for (const GeneralFeatures::Step& one : features.steps) {
+    const std::span<const std::uint32_t> hashes = words.subspan(begin, one.end - begin);
+    if (!one.is_quoted) totals.push_back({totals.back().sum + SumOf(hashes), totals.back().count + hashes.size()});
+    begin = one.end;
+  }
+  const int of_subject = SumOf(words.first(features.subject_end));
+  double score = Score(features.lead());
+  for (std::size_t first = 0; first < totals.size(); ++first) {
+    for (std::size_t end = first + 1; end < std::min(totals.size(), first + kPassageStepsMax + 1); ++end) {
+      const int sum = of_subject + totals[end].sum - totals[first].sum;
+      const std::size_t count = features.subject_end + totals[end].count - totals[first].count;
+      if (count >= features_to_be_sure) score = std::max(score, kShareOfPassage * ScoreOfSum(sum, count));
+    }
+  }
+  return score;
 }
 
 double GeneralModel::Points(const GeneralFeatures& features) const {
-  const double points = words_.Points(words_.Score(features.words)) + markup_.Points(markup_.Score(features.markup));
+  const double points = words_.Points(words_.ScoreOfText(features)) + markup_.Points(markup_.Score(features.markup));
   return std::clamp(points, kPointsMin, kPointsMax);
 }
 

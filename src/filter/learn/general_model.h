@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,7 +33,11 @@ class GeneralModel {
     static double ScaleOf(std::size_t feature_count);
     std::size_t CellOf(std::uint32_t hash) const { return hash >> (32 - bits); }
     // Log-odds, as they would be among the training mail.
-    double Score(const std::vector<std::uint32_t>& hashes) const;
+    double Score(std::span<const std::uint32_t> hashes) const { return ScoreOfSum(SumOf(hashes), hashes.size()); }
+    // The same for the beginning of a message, or for its worst passage if that counts for more.
+    double ScoreOfText(const GeneralFeatures& features) const;
+    int SumOf(std::span<const std::uint32_t> hashes) const;
+    double ScoreOfSum(int sum, std::size_t feature_count) const;
     double Points(double score) const { return score * (score > 0 ? points_against : points_for); }
 
     int bits = 1;
@@ -51,7 +56,7 @@ class GeneralModel {
   GeneralModel(Term words, Term markup, SignalPoints signals);
 
   // Log-odds that the mail is spam, by its words alone.
-  double Score(const GeneralFeatures& features) const { return words_.Score(features.words); }
+  double Score(const GeneralFeatures& features) const { return words_.Score(features.lead()); }
   // What the content counts for in a verdict, beside the signals.
   double Points(const GeneralFeatures& features) const;
   // Nothing: the model was trained before that signal existed.

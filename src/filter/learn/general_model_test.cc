@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -76,6 +77,45 @@ TEST(GeneralModel, IsUnsureOfAFewWords) {
   EXPECT_LT(PointsOf(few), 1.5);
   EXPECT_GT(PointsOf(more), 3);
   EXPECT_LE(PointsOf(more), GeneralModel::kPointsMax);
+}
+
+constexpr const char* kWidowsLetter =
+    "Dear beloved friend, I am a widow with a fund of several million dollars in a foreign bank. Kindly send me your "
+    "full name and phone number urgently, so that my barrister can transfer this inheritance to you. God bless you.\n";
+
+std::string HarmlessText(int paragraphs) {
+  std::string text;
+  for (int i = 0; i < paragraphs; ++i) {
+    text +=
+        "I rebuilt the driver with the patch from yesterday, and the warning is gone. The second test still hangs when "
+        "the buffer wraps around, so I suspect the lock in the interrupt handler. Could somebody who has that board "
+        "try the older firmware? We talked about it at lunch, and Jonas thinks the clock is wrong. I will write up "
+        "my notes tomorrow, after the meeting, and then we should decide which branch to keep.\n";
+  }
+  return text;
+}
+
+TEST(GeneralModel, LetsNoHarmlessTextOutweighSpamWhereverItStands) {
+  ASSERT_LT(PointsOf("\n" + HarmlessText(1)), 0);
+  const std::pair<int, int> paragraphs[] = {{0, 0}, {0, 200}, {8, 0}, {8, 8}, {30, 0}, {120, 0}};
+  for (const auto& [above, below] : paragraphs) {
+    EXPECT_GE(PointsOf("\n" + HarmlessText(above) + kWidowsLetter + HarmlessText(below)), 6) << above << ' ' << below;
+  }
+}
+
+TEST(GeneralModel, JudgesAReplyThatQuotesSpamAsAWhole) {
+  const std::string reply = "In-Reply-To: <1@x.test>\n";
+  const std::string quoting = "\n" + HarmlessText(1) + "> " + kWidowsLetter;
+  EXPECT_LT(PointsOf(reply + quoting), 5);
+  EXPECT_LT(PointsOf(reply + "Content-Type: text/html\n\n" + HarmlessText(1) + "<blockquote><p>" + kWidowsLetter), 5);
+  EXPECT_GE(PointsOf(quoting), 6) << "it is no reply";
+  EXPECT_GE(PointsOf(reply + "\n> " + HarmlessText(1) + kWidowsLetter), 6) << "only the harmless text is quoted";
+}
+
+TEST(GeneralModel, LetsANewsletterHaveALoudParagraph) {
+  const std::string loud =
+      "Only this week: save big on all boards! Order now and get free shipping while stocks last.\n";
+  EXPECT_LT(PointsOf("Subject: Notes from the workshop\n\n" + HarmlessText(1) + loud + HarmlessText(1)), 5);
 }
 
 // A note to a colleague, a sign-up and a code; made by a model, and none of them is in the training mail.

@@ -16,13 +16,21 @@ namespace {
 constexpr std::size_t kEndOfTextBytes = 1500;  // A firm names itself in the greeting or in the footer.
 constexpr std::size_t kLabelInTextBytesMin = 4;
 constexpr std::size_t kFewTargetsMax = 4;
+constexpr double kGravePrior = 3.5;
 // Of a name that fits the mailbox, or that comes without a button. People also write from shared mailboxes.
 constexpr double kStrengthOfHalfAMismatch = 0.8;
 
-bool LeadsToSender(const learn::Url& link, const InspectedMail& mail) {
-  // Firms have the same name under several top-level domains.
-  const std::string_view label = FirstLabelOf(mail.from.domain);
+bool LeadsTo(const learn::Url& link, std::string_view label) {
   return link.host.contains(label) && FirstLabelOf(OwnerOf(link.host)) == label;
+}
+
+// Firms have the same name under several top-level domains, and send from a domain such as acme-mail.com.
+bool LinksLeadToSender(const InspectedMail& mail) {
+  const std::string_view label = FirstLabelOf(mail.from.domain);
+  const std::string core = label.contains('-') ? WithoutServiceWords(label) : std::string();
+  return std::ranges::any_of(mail.links, [&](const learn::Url* link) {
+    return LeadsTo(*link, label) || (!core.empty() && LeadsTo(*link, core));
+  });
 }
 
 bool TextNamesSender(const InspectedMail& mail) {
@@ -34,15 +42,17 @@ bool TextNamesSender(const InspectedMail& mail) {
   std::string label(FirstLabelOf(mail.from.domain));
   std::erase(label, '-');
   if (label.size() < kLabelInTextBytesMin) return mail::LowerAscii(ends).contains(mail.from.domain);
-  std::string letters = PlainLetters(ends);
+  std::string letters = LatinWords(ends);
   std::erase(letters, ' ');
   return letters.contains(label);
 }
 
-// False: the domain is not the sender's own, or has already counted against the message.
+// Anybody can name a domain of their own, so that excuses wording and harmless habits only. False: the message has a
+// trait that honest senders hardly have, or the domain has already counted against it.
 bool DomainCanVouch(const InspectedMail& mail) {
-  return !mail.Has("from_no_domain") && !mail.Has("from_hosting") && !mail.Has("from_cheap_tld") &&
-         !mail.Has("from_random_domain") && !mail.Has("name_of_brand");
+  const auto is_grave = [](const FoundSignal& found) { return found.strength * found.signal->prior >= kGravePrior; };
+  return std::ranges::none_of(mail.found, is_grave) && !mail.Has("from_hosting") && !mail.Has("from_cheap_tld") &&
+         !mail.Has("name_of_brand");
 }
 
 // A fraud has one thing to click. Receipts and newsletters have many, often all through their mail provider's domain.
@@ -69,7 +79,7 @@ void AddUnrelated(bool links_match, InspectedMail* mail) {
   if (has_button && !links_match) {
     mail->Add("links_unrelated", fmt::format("{} links to {}", from.domain, mail->links.front()->host));
   }
-  if (mail::Trim(PlainLetters(from.name)).empty()) return;
+  if (mail::Trim(LatinWords(from.name)).empty()) return;
   // The sender chooses the local part, so its spelling never spares a message with a button both of these signals.
   const std::string_view mailbox = std::string_view(from.address).substr(0, from.address.find('@'));
   const bool is_unlike = NameIsUnlikeMailbox(from.name, mailbox) && !IsFromMachine(*mail, mailbox);
@@ -89,7 +99,7 @@ void AddCoherenceSignals(InspectedMail* mail) {
   const bool name_matches =
       !is_ours && !from.name.contains('@') && NameMatchesLabel(from.name, FirstLabelOf(from.domain));
   const bool text_matches = !is_ours && TextNamesSender(*mail);
-  const bool links_match = std::ranges::any_of(mail->links, [mail](auto* link) { return LeadsToSender(*link, *mail); });
+  const bool links_match = LinksLeadToSender(*mail);
   // A link to the sender's own domain costs nothing and borrows no less of a name, so alone it is no agreement.
   if (!name_matches && !text_matches) {
     if (!is_ours && !mail->is_report && !HasManyTargets(mail->links)) AddUnrelated(links_match, mail);

@@ -73,7 +73,7 @@ const DomainLists::Paths* DomainLists::PathsOf(List list, std::string_view host)
 }
 
 std::string DomainLists::BorrowedBrand(std::string_view display_name, std::string_view host) const {
-  const std::string name = mail::FoldUtf8(display_name);
+  const std::string name = FoldName(display_name);
   // The owner of a domain chooses the labels before it freely. A service such as a help desk gives each name once.
   const std::string domain = Has(List::kNotifier, host) ? std::string(host) : mail::RegistrableDomain(host);
   std::string borrowed;
@@ -123,7 +123,7 @@ base::Result<> DomainLists::ReadLine(const std::vector<std::string>& words) {
 
 base::Result<> DomainLists::ReadBrand(const std::vector<std::string>& words) {
   const bool removes = words[1].starts_with('!');
-  std::string brand = words[1].substr(removes ? 1 : 0);
+  std::string brand = FoldName(words[1].substr(removes ? 1 : 0));
   const bool is_ambiguous = brand.ends_with('?');
   if (is_ambiguous) brand.pop_back();
   std::ranges::replace(brand, '_', ' ');

@@ -1,14 +1,12 @@
 #include "filter/signals/sender_name.h"
 
 #include <algorithm>
-#include <cstdint>
 #include <ranges>
 #include <vector>
 
-#include <unicode/unorm2.h>
-#include <unicode/utf8.h>
-
 #include "mail/ascii.h"
+#include "mail/text/charset.h"
+#include "mail/text/confusables.h"
 
 namespace filter::signals {
 namespace {
@@ -30,20 +28,10 @@ bool IsServiceWord(std::string_view word) {
 
 std::vector<std::string> WordsOfName(std::string_view name) {
   std::vector<std::string> words;
-  for (const auto word : std::views::split(PlainLetters(name), ' ')) {
+  for (const auto word : std::views::split(LatinWords(name), ' ')) {
     if (!word.empty()) words.emplace_back(word.begin(), word.end());
   }
   return words;
-}
-
-// 0: it is no Latin letter with an accent.
-char BaseLetterOf(UChar32 c) {
-  constexpr UChar32 kLatinEnd = 0x250;
-  if (c < 0 || c >= kLatinEnd) return 0;
-  UErrorCode status = U_ZERO_ERROR;
-  UChar parts[4] = {};
-  const std::int32_t count = unorm2_getDecomposition(unorm2_getNFDInstance(&status), c, parts, 4, &status);
-  return count > 0 && parts[0] < 0x80 ? mail::LowerAscii(static_cast<char>(parts[0])) : '\0';
 }
 
 // Domains spell "ü" as "u" or "ue", and join words with a hyphen or without.
@@ -58,22 +46,27 @@ std::string InOneSpelling(std::string_view word) {
 
 }  // namespace
 
-std::string PlainLetters(std::string_view text) {
-  std::string plain;
-  plain.reserve(text.size());
-  const auto* const bytes = reinterpret_cast<const std::uint8_t*>(text.data());
-  const auto size = static_cast<std::int32_t>(text.size());
-  for (std::int32_t at = 0; at < size;) {
-    UChar32 c = 0;
-    U8_NEXT(bytes, at, size, c);
-    const char letter = c >= 0 && c < 0x80 ? mail::LowerAscii(static_cast<char>(c)) : BaseLetterOf(c);
-    if (mail::IsAsciiAlnum(letter)) {
-      plain += letter;
-    } else if (!plain.ends_with(' ')) {
-      plain += ' ';
+std::string LatinWords(std::string_view text) {
+  std::string words;
+  words.reserve(text.size());
+  for (const char c : mail::FoldLetters(text)) {
+    if (mail::IsAsciiAlnum(c)) {
+      words += mail::LowerAscii(c);
+    } else if (!words.ends_with(' ')) {
+      words += ' ';
     }
   }
-  return plain;
+  return words;
+}
+
+std::string FoldName(std::string_view name) {
+  return mail::IsAscii(name) ? mail::LowerAscii(name) : mail::FoldUtf8(mail::FoldLetters(name));
+}
+
+std::string WithoutServiceWords(std::string_view label) {
+  std::string core;
+  for (const std::string& word : WordsOfName(label)) core += IsServiceWord(word) ? "" : word;
+  return core;
 }
 
 bool IsServiceOf(std::string_view brand, std::string_view name) {

@@ -8,7 +8,13 @@ namespace filter::signals {
 
 // The Latin letters and digits of a text as a domain would spell them, in lower case and without accents. Anything
 // else becomes one space.
-std::string PlainLetters(std::string_view text);
+std::string LatinWords(std::string_view text);
+
+// A name or a subject as it is searched for brands and addresses: with folded letters, and in lower case.
+std::string FoldName(std::string_view name);
+
+// The label of a domain without hyphens, and without the words for a service between them: "acme" of "acme-mail".
+std::string WithoutServiceWords(std::string_view label);
 
 // Whether the name is the brand and, at most, words for a department or a service: "Norton Billing Team", but not
 // "Claire Norton". Both are in lower case.

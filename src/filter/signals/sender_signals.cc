@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "filter/signals/inspected_mail.h"
+#include "filter/signals/sender_name.h"
 #include "mail/address/registrable_domain.h"
 #include "mail/ascii.h"
 
@@ -124,14 +125,15 @@ void CheckDisplayName(InspectedMail* mail) {
   // such a domain without failing DMARC.
   const bool may_name_users = mail->lists.Has(List::kNotifier, from.host);
   // Without a name, mail clients show the address.
-  const std::string name =
-      from.name.empty() ? from.address.substr(0, from.address.find('@')) : mail::LowerAscii(from.name);
+  const std::string name = from.name.empty() ? from.address.substr(0, from.address.find('@')) : FoldName(from.name);
   const std::string& ours = mail->to.domain;
   const std::string named = AddressAround(name, name.find('@')).host;
   if (!may_name_users && ours.contains('.') && ours != from.domain && name.contains(ours)) {
     mail->Add("name_of_recipient", fmt::format("{} calls itself {}", from.domain, ours));
   } else if (const std::string brand = mail->lists.BorrowedBrand(name, from.host); !brand.empty()) {
-    mail->Add("name_of_brand", fmt::format("{} calls itself {}", from.domain, brand));
+    // A dealer gives its own name first. A fraud can do so too, but then no longer passes for the brand.
+    const bool names_itself = NameMatchesLabel(name.substr(0, name.find(brand)), FirstLabelOf(from.domain));
+    mail->Add("name_of_brand", fmt::format("{} calls itself {}", from.domain, brand), names_itself ? 0.5 : 1);
   } else if (!may_name_users && !named.empty() && OwnerOf(named) != from.domain) {
     mail->Add("name_of_other_address", fmt::format("{} calls itself {}", from.domain, named));
   }
@@ -141,11 +143,10 @@ void CheckDisplayName(InspectedMail* mail) {
 // mailing lists do the same, but not from a free mailbox.
 void CheckReplyTo(InspectedMail* mail) {
   const FieldAddress& reply_to = mail->reply_to;
-  if (reply_to.address.empty() || reply_to.address == mail->from.address || reply_to.address == mail->to.address)
-    return;
+  if (reply_to.address.empty() || reply_to.address == mail->from.address) return;
   const bool is_freemail = mail->lists.Has(List::kFreemail, reply_to.host);
   if (is_freemail) mail->Add("reply_to_freemail", "replies go to " + reply_to.address);
-  // A mailing list asks for the replies to what was sent to it.
+  // A mailing list asks for the replies to what was sent to it. The sender writes To, but no list has a free mailbox.
   const auto names_it = [&](std::string_view field) {
     return mail::LowerAscii(mail->Field(field)).contains(reply_to.address);
   };

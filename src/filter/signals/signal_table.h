@@ -13,13 +13,12 @@ namespace filter::signals {
 // One harmless habit can set off several signals. Of those with one cause only the strongest gets points, by its prior.
 enum class Cause : std::uint8_t {
   kItsOwn,
-  kAnswerToFreemail,  // A contact form.
-  kEmpty,             // A scan or a photo.
-  kActiveContent,     // The envelope of a secure message.
-  kUnrelatedSender,   // A service that writes for its customer.
-  kPicture,           // A newsletter that is one picture, with a hidden line for the preview.
-  kRecipientNamed,    // An invitation for one address.
-  kUrgency,           // An alarm.
+  kThirdParty,      // A contact form, an alias or a service that writes for its customer.
+  kEmpty,           // A scan or a photo.
+  kActiveContent,   // The envelope of a secure message.
+  kPicture,         // A newsletter that is one picture, with a hidden line for the preview.
+  kRecipientNamed,  // An invitation for one address.
+  kUrgency,         // An alarm.
 };
 
 struct Signal {
@@ -40,11 +39,11 @@ inline constexpr Signal kSignals[] = {
     {"from_random_domain", 3.5, 4.5},
     {"from_random_mailbox", 2, 3},
     {"name_of_recipient", 4, 4.5},
-    {"name_of_brand", 3, 4},
-    {"name_of_other_address", 1.5, 2},
-    {"reply_to_freemail", 2, 2.5, Cause::kAnswerToFreemail},
-    {"contact_freemail", 2, 2, Cause::kAnswerToFreemail},
-    {"reply_to_elsewhere", 2, 3},
+    {"name_of_brand", 3, 4, Cause::kThirdParty},
+    {"name_of_other_address", 1.5, 2, Cause::kThirdParty},
+    {"reply_to_freemail", 2, 2.5, Cause::kThirdParty},
+    {"contact_freemail", 2, 2, Cause::kThirdParty},
+    {"reply_to_elsewhere", 2.5, 3, Cause::kThirdParty},
     {"undisclosed_recipients", 2, 2},
     {"obsolete_mailer", 4, 5},
     {"message_id_malformed", 2, 3.5},
@@ -75,8 +74,8 @@ inline constexpr Signal kSignals[] = {
     {"script_in_page", 1.5, 2, Cause::kActiveContent},
     {"sum_of_millions", 2, 2.5},
 
-    {.name = "links_unrelated", .prior = 1.5, .limit = 2, .cause = Cause::kUnrelatedSender, .needs_real_sender = true},
-    {.name = "name_unrelated", .prior = 2, .limit = 2.5, .cause = Cause::kUnrelatedSender, .needs_real_sender = true},
+    {.name = "links_unrelated", .prior = 1.5, .limit = 2, .cause = Cause::kThirdParty, .needs_real_sender = true},
+    {.name = "name_unrelated", .prior = 2, .limit = 2.5, .cause = Cause::kThirdParty, .needs_real_sender = true},
     {.name = "sender_name_matches", .prior = -1.3, .limit = -1.5, .needs_real_sender = true},
     {.name = "sender_in_text", .prior = -1.3, .limit = -1.5, .needs_real_sender = true},
     {.name = "sender_in_links", .prior = -1.3, .limit = -1.5},

@@ -72,6 +72,10 @@ TEST(Signals, OfTheHeader) {
       {{{"From", "\"Example.org help desk\" <a@example.com>"}}, "name_of_recipient"},
       {{{"From", "=?utf-8?q?PayPal_Service?= <a@example.com>"}}, "name_of_brand"},
       {{{"From", "PayPal <a@mail.paypal.de>"}}, ""},
+      {{{"From", "ＰａｙＰаl <a@example.com>"}}, "name_of_brand"},
+      {{{"From", "Nétflix <a@example.com>"}}, "name_of_brand"},
+      {{{"From", "ｅｘａｍｐｌｅ．ｏｒｇ <a@example.com>"}}, "name_of_recipient"},
+      {{{"To", "b@gmail.com"}, {"Reply-To", "b@gmail.com"}}, "reply_to_freemail"},
       {{{"From", "Startups weekly <a@example.com>"}}, ""},
       {{{"From", "PayPal via Users <users@example.com>"}}, "name_of_brand"},
       {{{"From", "PayPal <a@example.com>"}, {"List-Post", "NO"}}, "name_of_brand"},
@@ -188,6 +192,8 @@ TEST(Signals, CompareTheSendersDomainWithNameTextAndLinks) {
       {"Prize Desk <a@tulipfarm.nl>", Link("https://tulipfarm.nl/"), "name_unrelated"},
       {"Prize Desk <prize@tulipfarm.nl>", Link("https://tulipfarm.nl/"), "name_unrelated"},
       {"Prize Desk <root@tulipfarm.nl>", Link("https://tulipfarm.nl/"), "name_unrelated"},
+      {"Tulip Farm <a@tulipfarm.nl>", Link("https://192.0.2.7/", "Tulip Farm"), ""},
+      {"a@tulipfarm-news.nl", Link("https://www.tulipfarm.nl/"), ""},
       {"Orders <orders@tulipfarm.nl>", Link("https://tulipfarm.nl.example.net/"), "links_unrelated"},
       {"Mail Support <a@mail-desk.com>", "Hello", "name_unrelated"},
       {"Jo Ek <jo@mail-desk.com>", "Hello", ""},
@@ -214,6 +220,9 @@ TEST(Signals, WithOneCauseCountOnceAndByTheStrongest) {
   const std::string picture = Link("https://example.com/", "<img src=a.png>");
   const Row rows[] = {
       {{{"Reply-To", "jo@gmail.com"}}, "Answer to jo@gmail.com", "reply_to_freemail", "contact_freemail"},
+      {{{"Reply-To", "jo@gmail.com"}}, "Hello", "reply_to_freemail", "name_unrelated"},
+      {{{"From", "jo@gmx.de"}, {"Reply-To", "jo@gmail.com"}}, "Hello", "reply_to_elsewhere", "reply_to_freemail"},
+      {{{"From", "Netflix <a@example.com>"}}, Link("https://other.test/"), "name_of_brand", "links_unrelated"},
       {{}, picture + picture + picture, "image_only", "links_all_the_same"},
       {{}, picture + "<p hidden>" + std::string(400, 'x'), "image_only", "hidden_text"},
       {{{"Subject", "COOLING HAS FAILED"}, {"Importance", "high"}}, "Hello", "subject_in_capitals", "high_priority"},
@@ -225,6 +234,21 @@ TEST(Signals, WithOneCauseCountOnceAndByTheStrongest) {
     EXPECT_GT(points.at(std::string(row.counted)), 0) << row.counted;
     EXPECT_EQ(points.at(std::string(row.uncounted)), 0) << row.uncounted;
   }
+}
+
+TEST(Signals, CountABrandHalfBehindTheSendersOwnName) {
+  const auto points_of = [](const std::string& name) {
+    return PointsOfSignals(SignalsOf(MailWith({{"From", name + " <sales@tulipfarm.nl>"}})));
+  };
+  EXPECT_GT(points_of("Tulip Farm at Walmart"), 0);
+  EXPECT_DOUBLE_EQ(2 * points_of("Tulip Farm at Walmart"), points_of("Walmart Tulip Farm"));
+}
+
+TEST(Signals, AreNotSparedByAHeaderFieldAlone) {
+  const std::string text = "Write to agent@gmail.com";
+  EXPECT_EQ(NamesOfSignals(MailWith({{"List-Unsubscribe", "<mailto:a@example.com>"}}, text)), "contact_freemail");
+  EXPECT_EQ(NamesOfSignals(MailWith({{"In-Reply-To", "<0@example.org>"}}, text)), "contact_freemail");
+  EXPECT_EQ(NamesOfSignals(MailWith({{"In-Reply-To", "<0@example.org>"}}, text + "\r\n> Whom can I ask?")), "");
 }
 
 TEST(Signals, LetAnInvitationNameItsGuest) {

@@ -6,7 +6,9 @@
 
 #include "filter/signals/disguised_words.h"
 #include "filter/signals/inspected_mail.h"
+#include "filter/signals/sender_name.h"
 #include "mail/ascii.h"
+#include "mail/text/confusables.h"
 
 namespace filter::signals {
 namespace {
@@ -15,6 +17,7 @@ namespace {
 constexpr std::size_t kLittleTextBytes = 200;
 constexpr std::size_t kHiddenLettersMin = 300;
 constexpr std::size_t kScannedBytesMax = 4096;
+constexpr std::size_t kFoldedBytesMax = 12u << 10;
 constexpr std::size_t kDisguisedWordsMin = 4;
 constexpr std::size_t kCapitalsMin = 10;
 constexpr std::size_t kLocalPartBytesMin = 5;
@@ -23,8 +26,8 @@ constexpr std::size_t kContactsMax = 20;
 void CheckSubject(InspectedMail* mail);
 void CheckDisguise(InspectedMail* mail);
 void CheckBuild(InspectedMail* mail);
-void CheckMillions(InspectedMail* mail);
-void CheckContact(InspectedMail* mail);
+void CheckMillions(std::string_view text, InspectedMail* mail);
+void CheckContact(std::string_view text, InspectedMail* mail);
 
 }  // namespace
 
@@ -34,8 +37,9 @@ void AddTextSignals(InspectedMail* mail) {
   // A bounce repeats the subject and the addresses of another message.
   if (mail->is_report) return;
   CheckSubject(mail);
-  CheckMillions(mail);
-  CheckContact(mail);
+  const std::string text = mail::FoldLetters(mail->content.own_text().substr(0, kFoldedBytesMax));
+  CheckMillions(text, mail);
+  CheckContact(text, mail);
 }
 
 namespace {
@@ -48,8 +52,7 @@ std::size_t CountBytes(std::string_view text, auto is_counted) {
 bool IsFakeReply(const InspectedMail& mail) {
   const std::string& text = mail.content.text;
   return mail::StartsWithIgnoreCase(mail.subject, "re:") && mail.Field("In-Reply-To").empty() &&
-         mail.Field("References").empty() && mail.Field("Thread-Index").empty() && !text.contains("\n>") &&
-         !mail.content.marks.contains("tag:blockquote");
+         mail.Field("References").empty() && mail.Field("Thread-Index").empty() && !text.contains("\n>");
 }
 
 // Calendars end the subject of an invitation with the guest's address.
@@ -62,13 +65,13 @@ bool InvitesRecipient(const InspectedMail& mail) {
 }
 
 void CheckSubject(InspectedMail* mail) {
-  const std::string& subject = mail->subject;
+  const std::string subject = mail::WithoutDisguise(mail->subject);
   if (subject.empty() && !mail->Field("Date").empty()) mail->Add("no_subject");
   // A local part of letters alone may be the recipient's first name, which shops like to use.
   const std::string& to = mail->to.address;
   const std::string_view local = std::string_view(to).substr(0, to.find('@'));
   const bool is_name = std::ranges::all_of(local, mail::IsAsciiAlpha) || local.size() < kLocalPartBytesMin;
-  const std::string lower = mail::LowerAscii(subject);
+  const std::string lower = FoldName(subject);
   // A mailing list puts its name into the subject, in brackets.
   const bool has_local_part = !is_name && lower.contains(local) && !lower.contains(fmt::format("[{}]", local));
   if (!to.empty() && (has_local_part || lower.contains(to)) && !InvitesRecipient(*mail)) {
@@ -131,18 +134,16 @@ bool IsSumOfMillions(std::string_view text, std::size_t at) {
   return std::ranges::any_of(kCurrencies, [&around](std::string_view currency) { return around.contains(currency); });
 }
 
-void CheckMillions(InspectedMail* mail) {
-  const std::string_view text = mail->content.own_text().substr(0, kScannedBytesMax);
+void CheckMillions(std::string_view text, InspectedMail* mail) {
   for (std::size_t at = text.find("000"); at != std::string_view::npos; at = text.find("000", at + 3)) {
     if (IsSumOfMillions(text, at)) return mail->Add("sum_of_millions");
   }
 }
 
 // As with Reply-To: the text asks for an answer to another mailbox than the sender's.
-void CheckContact(InspectedMail* mail) {
-  // Replies quote addresses, and newsletters name many.
-  if (!mail->Field("In-Reply-To").empty() || !mail->Field("List-Unsubscribe").empty()) return;
-  const std::string_view text = mail->content.own_text().substr(0, kScannedBytesMax);
+void CheckContact(std::string_view text, InspectedMail* mail) {
+  // Replies name whom they quote. A header field alone would cost a fraud nothing.
+  if (!mail->Field("In-Reply-To").empty() && text.contains("\n>")) return;
   const std::string recipients = mail::LowerAscii(mail->Field("To")) + mail::LowerAscii(mail->Field("Cc"));
   std::string contact;
   std::size_t count = 0;

@@ -36,6 +36,13 @@ GOOD = {subject: message(author, subject, body, **fields) for author, subject, b
     ("Olof Dahl <olof.dahl@boatyard.test>", "Tender for deck timber",
      "Dear suppliers,\nwe need four cubic metres of larch. Please quote by Monday, with your terms of payment.\nOlof Dahl",
      {"To": "undisclosed-recipients:;"}),
+    ("Berg Roofing <billing@tallybook.test>", "Bill 412 for the gutter",
+     "Dear customer,\nyour bill is ready. Please pay it to our bank account by the end of the month, "
+     "and write to berg.roofing@gmail.com with any questions.\nMany thanks for your order", {"Reply_To": "berg.roofing@gmail.com"}),
+    ('"Quayside Systems, Google reseller" <renewals@quayside.test>', "Your plan ends in June",
+     "Dear customer,\nyour plan for twelve users ends in June. Please let us know whether we should renew it.", {}),
+    ("noreply@scanpost-mail.test", "A letter has been scanned",
+     '<p>We have scanned a new letter for you. <a href="https://app.scanpost.test/l/5">Click here to read it</a>. We keep it for 60 days.', {}),
     ("Sean McAfee <sean@boatyard.test>", "Our visit", "Dear Alice,\nmay we come on Thursday to see the workshop?\nSean", {}),
     ("Fern Cottage <orders@ferncottage.test>", "Your order", RECEIPT, {}))}
 FRAUDS = {subject: message(author, subject, LOCKED, **fields) for author, subject, fields in (
@@ -43,6 +50,7 @@ FRAUDS = {subject: message(author, subject, LOCKED, **fields) for author, subjec
     ("Netflix via Billing <desk@remote.test>", "Account suspended", {}),
     ("Netflix <desk@remote.test>", "Account locked", {"List_Post": "<mailto:desk@remote.test>"}),
     ("Netflix <mailer-daemon@remote.test>", "Account limited", {}),
+    ("Ｎｅｔｆｌｉｘ <desk@remote.test>", "Account frozen", {}),
     ("Netflix <desk@netflix.remote.test>", "Account blocked", {}))}
 
 
@@ -58,7 +66,7 @@ class FirstDay(unittest.TestCase):
                 send(node, text)
                 score, reasons = points_of(node, text)
                 self.assertAlmostEqual(score, sum(reasons.values()), places=3)
-                self.assertEqual("name_of_brand" in reasons, text in FRAUDS.values(), text)
+                self.assertEqual(reasons.get("name_of_brand", 0) > 3, text in FRAUDS.values(), text)
             wait_until(lambda: len(mails(node, "INBOX")) + len(mails(node, "Junk")) == len(GOOD | FRAUDS), "all messages are delivered")
             self.assertEqual(set(mails(node, "INBOX")), set(GOOD))
 

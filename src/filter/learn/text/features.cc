@@ -8,6 +8,7 @@
 #include "filter/learn/text/foreign_verdicts.h"
 #include "filter/learn/text/words.h"
 #include "mail/ascii.h"
+#include "mail/text/confusables.h"
 #include "mail/text/text.h"
 
 namespace filter::learn {
@@ -15,6 +16,7 @@ namespace {
 
 constexpr std::size_t kFieldWordsMax = 60;
 constexpr std::size_t kTextWordsMax = 600;
+constexpr std::size_t kWordedTextBytesMax = 16u << 10;
 constexpr std::size_t kHiddenWordsMax = 100;
 constexpr std::size_t kLinkWordsMax = 200;
 constexpr std::size_t kLinkBytesMax = 256;
@@ -121,7 +123,7 @@ void Finder::TakeHeader(const MailText& text) {
     const std::uint64_t name = HashText<Case::kLower>(field.name, seed_);
     const Group group = GroupOfField(field.name);
     const bool is_encoded = group == kSubjectWords || field.body.contains("=?");
-    const std::string decoded = is_encoded ? mail::DecodeHeaderText(field.body) : std::string();
+    const std::string decoded = is_encoded ? mail::WithoutDisguise(mail::DecodeHeaderText(field.body)) : std::string();
     const std::string_view body = group == kSubjectWords ? WithoutSpamTag(decoded) : is_encoded ? decoded : field.body;
     TakeField(group, body, name);
     if (group == kSubjectWords || mail::EqualsIgnoreCase(field.name, "from")) TakeTitle(body);
@@ -149,10 +151,11 @@ void Finder::TakeTitle(std::string_view title) {
 }
 
 void Finder::TakeBody(const MailText& text) {
-  TakeText(text.text);
+  const std::string read = mail::WithoutDisguise(std::string_view(text.text).substr(0, kWordedTextBytesMax));
+  TakeText(read);
   ForEachWord(text.hidden, kHiddenWordsMax,
               [&](std::string_view word) { AddWord(kTextWords, word, text.hidden, kHidden); });
-  TakeShapes(text.text);
+  TakeShapes(read);
   TakeLinks(text.urls);
   TakeMarks(text.marks);
 }

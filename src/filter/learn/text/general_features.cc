@@ -13,14 +13,17 @@
 #include "filter/learn/hash.h"
 #include "filter/learn/text/foreign_verdicts.h"
 #include "mail/ascii.h"
+#include "mail/text/confusables.h"
 #include "mail/text/text.h"
 
 namespace filter::learn {
 namespace {
 
-constexpr std::size_t kGeneralWordsMax = 300;
+constexpr std::size_t kGeneralWordsMax = 900;
+constexpr std::size_t kGeneralEndBytes = 2u << 10;  // Read behind those words, of a longer text.
+constexpr std::size_t kGeneralEndWordsMax = 400;
 constexpr std::size_t kGeneralSubjectWordsMax = 40;
-constexpr std::size_t kGeneralTextBytesMax = 16u << 10;
+constexpr std::size_t kGeneralTextBytesMax = 32u << 10;
 constexpr std::size_t kLettersMax = 24;
 constexpr std::size_t kRunLetters = 4;
 constexpr std::size_t kCountedHostsMax = 16;
@@ -33,11 +36,10 @@ constexpr std::uint64_t kWordOfSubject = 0xc4ceb9fe1a85ec00;
 constexpr std::uint64_t kRunOfLetters = 0x2545f4914f6cdd00;
 constexpr std::uint64_t kCountOfMarkup = 0x9fb21c651e98df00;
 
-enum class Letter : std::uint8_t { kNone, kIgnored, kSpaced, kUnspaced };
+enum class Letter : std::uint8_t { kNone, kSpaced, kUnspaced };
 
 Letter KindOfLetter(UChar32 c) {
   if (c < 0x80) return c >= 0 && mail::IsAsciiAlpha(static_cast<char>(c)) ? Letter::kSpaced : Letter::kNone;
-  if (u_hasBinaryProperty(c, UCHAR_DEFAULT_IGNORABLE_CODE_POINT) != 0) return Letter::kIgnored;
   if ((U_GET_GC_MASK(c) & (U_GC_L_MASK | U_GC_M_MASK)) == 0) return Letter::kNone;
   const bool is_unspaced = (c >= 0xe00 && c < 0x10a0) || (c >= 0x1780 && c < 0x1800) ||  // Thai to Myanmar; Khmer.
                            (c >= 0x3000 && c < 0xa000);                                  // Kana and Han.
@@ -46,17 +48,29 @@ Letter KindOfLetter(UChar32 c) {
 
 class WordCollector {
  public:
-  void AddWords(std::string_view text, std::uint64_t place, std::size_t words_max);
-  std::vector<std::uint32_t> Take() { return std::move(hashes_); }
+  explicit WordCollector(bool is_reply) : is_reply_(is_reply) {}
+
+  void AddSubject(std::string_view subject);
+  void AddText(std::string_view text);
+  GeneralFeatures Take() { return std::move(found_); }
 
  private:
+  // Returns the text behind the last word that was added.
+  std::string_view AddWords(std::string_view folded, std::uint64_t place, std::size_t words_max);
+  void CountWord();
+  void EndStep();
   void AddChunk(std::string_view chunk);
   void EndWord();
   void AddRuns(std::size_t letters);
   bool Add(std::uint64_t hash);
 
+  bool is_reply_;
   SeenHashes seen_;
-  std::vector<std::uint32_t> hashes_;
+  GeneralFeatures found_;
+  std::size_t words_in_step_ = 0;
+  std::size_t words_of_text_ = 0;
+  bool is_in_text_ = false;
+  bool is_quoted_ = false;
   std::uint64_t place_ = 0;
   std::size_t words_left_ = 0;
   std::uint64_t word_ = 0;  // Its hash so far.
@@ -70,18 +84,19 @@ std::vector<std::uint32_t> MarkupOf(const MailText& text);
 }  // namespace
 
 GeneralFeatures FindGeneralFeatures(const MailText& text) {
-  WordCollector collector;
-  for (const mail::HeaderField& field : text.fields) {
-    if (!mail::EqualsIgnoreCase(field.name, "subject")) continue;
-    const std::string subject = mail::DecodeHeaderText(field.body);
-    collector.AddWords(WithoutSpamTag(subject), kWordOfSubject, kGeneralSubjectWordsMax);
-    collector.AddWords(WithoutSpamTag(subject), kWordOfText, kGeneralSubjectWordsMax);
-    break;
-  }
+  const auto field_named = [&text](std::string_view name) {
+    return std::ranges::find_if(text.fields,
+                                [name](const auto& field) { return mail::EqualsIgnoreCase(field.name, name); });
+  };
+  WordCollector collector(field_named("in-reply-to") != text.fields.end());
+  const auto subject = field_named("subject");
+  collector.AddSubject(subject == text.fields.end() ? std::string() : mail::DecodeHeaderText(subject->body));
   // Mail clients show the HTML, so a spammer is free to fill the text part with harmless words.
-  collector.AddWords(text.html_text(), kWordOfText, kGeneralWordsMax);
-  if (text.html_text().size() < kHtmlTextBytesMin) collector.AddWords(text.own_text(), kWordOfText, kGeneralWordsMax);
-  return {.words = collector.Take(), .markup = MarkupOf(text)};
+  collector.AddText(text.html_text());
+  if (text.html_text().size() < kHtmlTextBytesMin) collector.AddText(text.own_text());
+  GeneralFeatures features = collector.Take();
+  features.markup = MarkupOf(text);
+  return features;
 }
 
 namespace {
@@ -117,16 +132,40 @@ bool IsNoWord(std::string_view chunk) {
   return false;
 }
 
-void WordCollector::AddWords(std::string_view text, std::uint64_t place, std::size_t words_max) {
+void WordCollector::AddSubject(std::string_view subject) {
+  const std::string folded = mail::FoldLetters(WithoutSpamTag(subject).substr(0, kGeneralTextBytesMax));
+  AddWords(folded, kWordOfSubject, kGeneralSubjectWordsMax);
+  AddWords(folded, kWordOfText, kGeneralSubjectWordsMax);
+  found_.subject_end = found_.lead_end = static_cast<std::uint32_t>(found_.words.size());
+  is_in_text_ = true;
+}
+
+void WordCollector::AddText(std::string_view text) {
+  const std::string folded = mail::FoldLetters(text.substr(0, kGeneralTextBytesMax));
+  const std::string_view rest = AddWords(folded, kWordOfText, kGeneralWordsMax);
+  const auto end_of = [](std::string_view all) {
+    return all.substr(all.size() - std::min(all.size(), kGeneralEndBytes));
+  };
+  AddWords(text.size() > kGeneralTextBytesMax ? mail::FoldLetters(end_of(text)) : end_of(rest), kWordOfText,
+           kGeneralEndWordsMax);
+  EndStep();
+}
+
+std::string_view WordCollector::AddWords(std::string_view folded, std::uint64_t place, std::size_t words_max) {
   place_ = place;
   words_left_ = words_max;
   word_before_ = 0;
-  text = text.substr(0, kGeneralTextBytesMax);
-  while (!text.empty() && words_left_ > 0) {
-    const std::string_view chunk(text.begin(), std::ranges::find_if(text, mail::IsSpace));
+  for (bool begins_line = true; !folded.empty() && words_left_ > 0;) {
+    if (begins_line && is_reply_ && folded.starts_with('>') != is_quoted_) {
+      EndStep();
+      is_quoted_ = !is_quoted_;
+    }
+    const std::string_view chunk(folded.begin(), std::ranges::find_if(folded, mail::IsSpace));
     if (!IsNoWord(chunk)) AddChunk(chunk);
-    text.remove_prefix(std::min(chunk.size() + 1, text.size()));
+    begins_line = folded.substr(chunk.size()).starts_with('\n');
+    folded.remove_prefix(std::min(chunk.size() + 1, folded.size()));
   }
+  return folded;
 }
 
 void WordCollector::AddChunk(std::string_view chunk) {
@@ -140,14 +179,14 @@ void WordCollector::AddChunk(std::string_view chunk) {
       const auto folded = static_cast<std::uint64_t>(c < 0x80 ? c | 0x20 : u_foldCase(c, U_FOLD_CASE_DEFAULT));
       if (letters_ < kLettersMax) spelling_[letters_] = static_cast<std::uint16_t>(folded);
       word_ = Mix((letters_++ == 0 ? place_ : word_) ^ folded, 0xe7037ed1a0b428dbu);
-    } else if (kind != Letter::kIgnored) {
+    } else {
       EndWord();
     }
     if (kind != Letter::kUnspaced) continue;
     const std::uint64_t character = Mix(place_ ^ static_cast<std::uint64_t>(c), 0x8ebc6af09c88c6e3u);
     if (word_before_ != 0) Add(Mix(character + 1, word_before_ | 1));
     word_before_ = character;
-    words_left_ -= words_left_ > 0 ? 1 : 0;
+    if (words_left_ > 0) CountWord();
   }
   EndWord();
 }
@@ -158,7 +197,20 @@ void WordCollector::EndWord() {
   if (Add(word_) && place_ == kWordOfText && letters >= kRunLetters) AddRuns(letters);
   if (word_before_ != 0) Add(Mix(word_ + 1, word_before_ | 1));
   word_before_ = word_;
+  CountWord();
+}
+
+void WordCollector::CountWord() {
   words_left_ -= 1;
+  if (!is_in_text_) return;
+  if (++words_of_text_ <= GeneralFeatures::kLeadWords)
+    found_.lead_end = static_cast<std::uint32_t>(found_.words.size());
+  if (++words_in_step_ == GeneralFeatures::kStepWords) EndStep();
+}
+
+void WordCollector::EndStep() {
+  if (std::exchange(words_in_step_, 0) == 0) return;
+  found_.steps.push_back({.end = static_cast<std::uint32_t>(found_.words.size()), .is_quoted = is_quoted_});
 }
 
 // The start and the end of the word count as letters.
@@ -173,7 +225,7 @@ void WordCollector::AddRuns(std::size_t letters) {
 // False: the mail has had it.
 bool WordCollector::Add(std::uint64_t hash) {
   if (seen_.Insert(UpperHalf(hash)) == 0) return false;
-  hashes_.push_back(UpperHalf(hash));
+  found_.words.push_back(UpperHalf(hash));
   return true;
 }
 

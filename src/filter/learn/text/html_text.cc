@@ -33,6 +33,7 @@ bool HoldsUrl(std::string_view attribute) {
 
 void HtmlCollector::OnStart(const mail::HtmlElement& element) {
   if (element.name == "a") links_.emplace_back().shows = is_too_deep_;
+  if (element.name == "blockquote" && open_quotes_++ == 0 && element.is_visible) targets_.text->Add("\n> ");
   for (const mail::HtmlAttribute& attribute : element.attributes) {
     if (targets_.urls != nullptr && HoldsUrl(attribute.name)) AddUrl(element, attribute);
     if (targets_.body == nullptr) continue;
@@ -56,6 +57,7 @@ void HtmlCollector::OnStart(const mail::HtmlElement& element) {
 }
 
 void HtmlCollector::OnEnd(std::string_view name) {
+  if (name == "blockquote" && --open_quotes_ == 0) targets_.text->Add("\n");
   if (name != "a") return;
   OpenLink link = std::move(links_.back());
   links_.pop_back();

@@ -15,7 +15,8 @@
 
 namespace filter::learn {
 
-// Collects one HTML part. Runs of white space become one space.
+// Collects one HTML part. Runs of white space become one space. A <blockquote> becomes one line that begins with
+// '>', as a quotation in plain text does.
 class HtmlCollector final : public mail::HtmlVisitor {
  public:
   // All are borrowed.
@@ -57,6 +58,7 @@ class HtmlCollector final : public mail::HtmlVisitor {
   std::size_t attribute_marks_ = 0;
   std::vector<OpenLink> links_;  // The innermost last.
   std::array<std::uint32_t, 512> recent_{};
+  std::size_t open_quotes_ = 0;
   bool is_too_deep_ = false;
 };
 

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "filter/learn/text/html_text.h"
+#include "filter/learn/text/style_sheet.h"
 #include "filter/learn/text/url_list.h"
 #include "filter/learn/text/visible_text.h"
 #include "mail/ascii.h"
 #include "mail/header/parameters.h"
-#include "mail/html/html.h"
 #include "mail/text/charset.h"
 #include "mail/wrappers/unpacking_visitor.h"
 
@@ -59,12 +59,14 @@ class TextOfPart {
       : converter_(charset), text_(bytes_max, urls_in_text) {}
 
   void ReadAsHtml(UrlList* urls, MailText* body, const ReadLimits& limits) {
+    body_ = body;
     html_.emplace(&collector_.emplace(HtmlCollector::Targets{.text = &text_, .urls = urls, .body = body}, limits));
   }
   void Add(std::string_view bytes) { AddUtf8(converter_.Add(bytes)); }
   std::string Finish() {
     AddUtf8(converter_.Finish());
     if (html_) html_->Finish();
+    if (body_ != nullptr && html_->has_hidden_too_much()) text_.Add(std::exchange(body_->hidden, {}));
     return text_.Finish();
   }
   bool is_cut() const { return text_.is_cut(); }
@@ -77,8 +79,9 @@ class TextOfPart {
 
   mail::Utf8Converter converter_;
   VisibleText text_;
+  MailText* body_ = nullptr;  // Null: the part is no HTML of the body.
   std::optional<HtmlCollector> collector_;
-  std::optional<mail::HtmlReader> html_;
+  std::optional<StyledHtmlReader> html_;
 };
 
 }  // namespace

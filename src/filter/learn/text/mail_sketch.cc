@@ -10,6 +10,7 @@
 #include "filter/learn/text/words.h"
 #include "mail/ascii.h"
 #include "mail/outside_mark.h"
+#include "mail/text/confusables.h"
 #include "mail/text/text.h"
 
 namespace filter::learn {
@@ -58,7 +59,7 @@ std::string DecodedField(const MailText& text, std::string_view name);
 
 Sketch SketchOfMail(const MailText& text, std::uint64_t seed) {
   Terms terms(seed);
-  terms.AddText(std::string_view(text.text).substr(0, kSketchedBytesMax), kInText);
+  terms.AddText(mail::WithoutDisguise(std::string_view(text.text).substr(0, kSketchedBytesMax)), kInText);
   if (terms.hashes().size() >= kTermsOfShortText) return SketchOf(terms.hashes());
 
   const std::string from = DecodedField(text, "From");
@@ -139,7 +140,8 @@ std::string DecodedField(const MailText& text, std::string_view name) {
   const auto field = std::ranges::find_if(
       text.fields, [name](const mail::HeaderField& one) { return mail::EqualsIgnoreCase(one.name, name); });
   if (field == text.fields.end()) return {};
-  return mail::DecodeHeaderText(field->body.substr(0, 4 * kPieceBytesMax)).substr(0, kPieceBytesMax);
+  return mail::WithoutDisguise(mail::DecodeHeaderText(field->body.substr(0, 4 * kPieceBytesMax)))
+      .substr(0, kPieceBytesMax);
 }
 
 }  // namespace
