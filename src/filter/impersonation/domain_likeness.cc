@@ -95,6 +95,23 @@ void ForEachCorrection(const std::string& letters, const auto& visit) {
   }
 }
 
+// Returns each run of two or three labels that begins before the host's own domain: "a.com" of "a.com.b.net", and also
+// of "a.com-b.net". Longer suffixes are rare.
+std::vector<std::string> DomainsInFront(std::string_view host, std::string_view own_domain) {
+  constexpr std::size_t kHostBytesMax = 253;
+  constexpr int kDotsMax = 2;
+  std::vector<std::string> domains;
+  for (host = host.substr(0, kHostBytesMax); host.size() > own_domain.size() && host.contains('.');) {
+    int dots = 0;
+    for (std::size_t end = 0; end < host.size() && dots <= kDotsMax; ++end) {
+      if (dots > 0 && (host[end] == '.' || host[end] == '-')) domains.emplace_back(host.substr(0, end));
+      dots += host[end] == '.' ? 1 : 0;
+    }
+    host.remove_prefix(host.find('.') + 1);
+  }
+  return domains;
+}
+
 }  // namespace
 
 std::uint32_t ShortHash(const known::HashKey& key, std::string_view text) {
@@ -128,9 +145,10 @@ DomainPrint DomainName::Print(const known::HashKey& key) const {
           .tail = HashOfHalf(key, letters, letters.size(), true)};
 }
 
-DomainProbe::DomainProbe(const DomainName* name, const known::HashKey& key)
+DomainProbe::DomainProbe(const DomainName* name, const known::HashKey& key, std::string_view host)
     : name_(name), key_(key), print_(name->Print(key)) {
   for (const std::string& piece : name->pieces) pieces_.push_back(ShortHash(key, piece));
+  for (const std::string& front : DomainsInFront(host, name->domain)) fronts_.push_back(ShortHash(key, front));
   const std::size_t own_size = name->letters.size();
   if (own_size < kComparedLettersMin) return;
   for (std::size_t size = std::max(own_size - 1, kComparedLettersMin); size <= own_size + 1; ++size) {
@@ -141,6 +159,7 @@ DomainProbe::DomainProbe(const DomainName* name, const known::HashKey& key)
 
 Likeness DomainProbe::LikenessTo(const DomainPrint& known) {
   if (known.domain == print_.domain) return Likeness::kNone;
+  if (IsOneOfThese(fronts_, known.domain)) return Likeness::kInFront;
   if (known.label == print_.label) return LikenessOfSuffix(known);
   // Honest firms differ by a hyphen, or leave out the accent that another one has.
   if (known.letters == print_.letters && !name_->label.starts_with("xn--")) return Likeness::kTypo;

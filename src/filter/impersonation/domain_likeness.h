@@ -21,6 +21,7 @@ enum class Likeness : std::uint8_t {
   kOtherSuffix,   // brightmetal.info
   kAddedWord,     // brightmetal-north.com
   kBusinessWord,  // brightmetalgroup.com, brightmetal-billing.com
+  kInFront,       // brightmetal.com.mailhub.net, as mailing services also have it for their customers.
   kTypo,          // brightmettal.com, bright-metal.com, brightmetal.co
   kConfusable,    // brightrnetal.com, or with a Cyrillic letter.
 };
@@ -63,7 +64,8 @@ struct DomainName {
 // Compares one domain with any number of prints of one key, each in a few nanoseconds. Borrows the name.
 class DomainProbe {
  public:
-  DomainProbe(const DomainName* name, const known::HashKey& key);
+  // `host` is the name's domain, or a host in it.
+  DomainProbe(const DomainName* name, const known::HashKey& key, std::string_view host = {});
 
   // kNone also for the same domain.
   Likeness LikenessTo(const DomainPrint& known);
@@ -77,7 +79,8 @@ class DomainProbe {
   known::HashKey key_;
   DomainPrint print_;
   std::vector<std::uint32_t> pieces_;
-  std::vector<std::uint16_t> heads_;  // Of the labels that it may be a typo of.
+  std::vector<std::uint32_t> fronts_;  // Of the domains that the host spells before its own.
+  std::vector<std::uint16_t> heads_;   // Of the labels that it may be a typo of.
   std::vector<std::uint16_t> tails_;
   std::vector<std::uint32_t> corrections_;  // All those labels, sorted. Made when a half first matches.
 };

@@ -49,6 +49,7 @@ struct Original {
 struct Resemblance {
   Suspicion suspicion = Suspicion::kNone;
   std::string_view own_domain{};
+  bool is_in_host = false;  // The resemblance lies before the registrable domain.
 
   void Consider(const Original& original, const DomainName& suspect);
 };
@@ -70,7 +71,7 @@ Suspicion SuspicionOf(const Original& original, const DomainName& suspect) {
 
 void Resemblance::Consider(const Original& original, const DomainName& suspect) {
   const Suspicion found = SuspicionOf(original, suspect);
-  if (found > suspicion) *this = {found, original.own_domain};
+  if (found > suspicion) *this = {found, original.own_domain, original.likeness == Likeness::kInFront};
 }
 
 Original Compare(DomainProbe* probe, const DomainPrint& known) {
@@ -230,7 +231,7 @@ class ImpersonationCheck {
   }
 
   void CompareWithOwnDomains(const Party& suspect, Names names, Resemblance* found) const {
-    DomainProbe probe(&suspect.domain, kKeyOfOwnDomains);
+    DomainProbe probe(&suspect.domain, kKeyOfOwnDomains, suspect.host());
     for (const DomainName& own : addressee_.own_domains()) {
       Original original = Compare(&probe, own.Print(kKeyOfOwnDomains));
       if (original.likeness == Likeness::kNone) continue;
@@ -243,7 +244,7 @@ class ImpersonationCheck {
 
   void CompareWithContacts(const ClaimedAddress& claimed, Names names, Resemblance* found) const {
     const Party& suspect = claimed.party;
-    DomainProbe probe(&suspect.domain, contacts_.key());
+    DomainProbe probe(&suspect.domain, contacts_.key(), suspect.host());
     const std::vector<std::uint32_t> hashes = HashesOf(names);
     const std::vector<std::uint32_t> signers = HashesOf(claims_.signers);
     const std::uint32_t mailbox = ShortHash(contacts_.key(), suspect.mailbox());
@@ -269,7 +270,7 @@ class ImpersonationCheck {
     const bool is_author_known =
         IsOwn(author.party.domain.domain) || FamiliarityWith(author.party.address) != Familiarity::kStranger;
     if (is_author_known && !reply_to.is_freemail) {
-      DomainProbe probe(&reply_to.party.domain, kKeyOfOwnDomains);
+      DomainProbe probe(&reply_to.party.domain, kKeyOfOwnDomains, reply_to.party.host());
       Original original = Compare(&probe, author.party.domain.Print(kKeyOfOwnDomains));
       original.has_known_name = true;
       found.Consider(original, reply_to.party.domain);
@@ -298,7 +299,8 @@ class ImpersonationCheck {
   bool IsNewsletter(const Party& party) const { return claims_.is_bulk && IsRoleMailbox(party.mailbox()); }
 
   static std::string Describe(const ClaimedAddress& suspect, const Resemblance& found) {
-    return fmt::format("{}, which looks like {}", suspect.party.domain.domain,
+    return fmt::format("{}, which looks like {}",
+                       found.is_in_host ? suspect.party.host() : std::string_view(suspect.party.domain.domain),
                        found.own_domain.empty() ? "the domain of a correspondent" : found.own_domain);
   }
 
