@@ -2,11 +2,12 @@
 """How much spam reaches Junk, and how much good mail, at the default thresholds and without a network.
 
   first-day   Each source of DATA is judged by a general model that was trained without it.
+  disguised   The same with padding, hidden text and styled letters added to the spam.
   peers       The same beside Debian's Rspamd and SpamAssassin, on an even sample of each source (--sample 0: on all).
   learning    Such a model is taught 20, 200 and 2,000 labels of several kinds, and judges later spam and mail from firms
               that neither has seen. On each source that has both kinds it is also compared with bogofilter.
 
-Usage: DATA=FOLDER spam.py [--sample MAILS] [--show] [first-day] [peers] [learning]
+Usage: DATA=FOLDER spam.py [--sample MAILS] [--show] [first-day] [disguised] [peers] [learning]
 """
 
 import argparse
@@ -18,6 +19,7 @@ import sys
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../lib"))
 import modern_mail
+import spam_disguised
 import spam_peers
 import spam_trained
 from bench_lib import ROOT, Results
@@ -83,7 +85,7 @@ def first_day(results: Results, verdicts: dict[LabelledMail, Verdict]) -> None:
     of_firms = [mail for mail in mails if mail.source in modern_mail.FIRMS]
     firms = percent(junk, of_firms, False)
     near = percent({mail: verdicts[mail].is_near_junk for mail in of_firms}, of_firms, False)
-    results.add("first day", "spam in Junk", spam, "%", bar=75, holds=spam >= 75)
+    results.add("first day", "spam in Junk", spam, "%", bar=76, holds=spam >= 76)
     results.add("first day", "good mail in Junk", good, "%", bar=0.3, holds=good <= 0.3)
     results.add("first day", "mail from firms in Junk", firms, "%", bar=1, holds=firms <= 1)
     results.add("first day", "mail from firms in or near Junk", near, "%", bar=3, holds=near <= 3)
@@ -109,18 +111,23 @@ def beside_peers(results: Results, junk: InJunk, sample_size: int) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("parts", nargs="*", default=["first-day", "peers", "learning"])
+    parser.add_argument("parts", nargs="*", default=["first-day", "disguised", "peers", "learning"])
     parser.add_argument("--sample", type=int, default=40, help="mails of each source that the peers judge; 0: all")
     parser.add_argument("--show", action="store_true", help="print the reasons of each good mail in or near Junk")
     arguments = parser.parse_args()
     mails = modern_mail.read_mails()
     trainer = Trainer(mails)
     results = Results("spam")
-    if {"first-day", "peers"} & set(arguments.parts):
+    if {"first-day", "disguised", "peers"} & set(arguments.parts):
         verdicts: dict[LabelledMail, Verdict] = {}
+        disguised = spam_disguised.make(mails) if "disguised" in arguments.parts else {}
+        judged = mails + [mail for part in disguised.values() for mail in part]
         for source in sorted({mail.source for mail in mails}):
-            verdicts |= judge(trainer.train(left_out={source}), [mail for mail in mails if mail.source == source])
+            verdicts |= judge(trainer.train(left_out={source}), [mail for mail in judged if mail.source == source])
+        junk = in_junk(verdicts)
+        verdicts = {mail: verdicts[mail] for mail in mails}
         first_day(results, verdicts)
+        spam_disguised.report(results, disguised, junk)
         for mail, verdict in verdicts.items():
             if arguments.show and verdict.is_near_junk and not mail.is_spam:
                 print(mail.path, verdict.text)
