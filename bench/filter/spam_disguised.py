@@ -35,6 +35,10 @@ def page(body: str, sheet: str = "") -> str:
     return f"<html><head><style>{sheet}</style></head><body>{body}</body></html>"
 
 
+def white_below(text: str, padding: str) -> str:
+    return page(f'<p>{html.escape(text)}</p><p style="color:#fff">{html.escape(padding)}</p>')
+
+
 def between_words(text: str, padding: str) -> str:
     return page(" ".join(f'{html.escape(word)} <span class="n">{html.escape(other)}</span>'
                          for word, other in zip(text.split(), padding.split() * 9)), "span.n { font-size: 0 }")
@@ -51,7 +55,7 @@ DISGUISES = {
     "padding below": Form("plain", lambda text, padding: f"{text}\n\n{padding}"),
     "padding above": Form("plain", lambda text, padding: f"{padding}\n\n{text}"),
     "padding around": Form("plain", lambda text, padding: f"{padding[:len(padding) // 2]}\n\n{text}\n\n{padding[len(padding) // 2:]}"),
-    "white padding": Form("html", lambda text, padding: page(f'<p>{html.escape(text)}</p><p style="color:#fff">{html.escape(padding)}</p>')),
+    "white padding": Form("html", white_below),
     "hidden between words": Form("html", between_words),
     "full-width letters": Form("plain", restyled(alphabet(0xFF21), alphabet(0xFF41))),
     "bold letters": Form("plain", restyled(alphabet(0x1D5D4), alphabet(0x1D5EE))),

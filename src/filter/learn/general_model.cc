@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <cmath>
+#include <cstdlib>
 #include <utility>
 
 #include "base/bytes.h"
@@ -20,6 +21,22 @@ constexpr int kTermBitsMax = 24;
 constexpr std::size_t kPassageStepsMax = GeneralFeatures::kLeadWords / GeneralFeatures::kStepWords;
 // The worst of many passages scores higher than its message, in good mail too. With more, firms' mail nears Junk.
 constexpr double kShareOfPassage = 0.75;
+
+constexpr std::size_t kAddedFeatures = 20;
+
+// The weights of some features, added up.
+struct WeightTotal {
+  // Compares the squares of the scores, because a text has thousands of passages and a root is slow.
+  bool ScoresAbove(const WeightTotal& other) const {
+    const auto weigh = [](std::int64_t own_sum, std::size_t other_count) {
+      return own_sum * std::abs(own_sum) * static_cast<std::int64_t>(other_count + kAddedFeatures);
+    };
+    return weigh(sum, other.count) > weigh(other.sum, count);
+  }
+
+  int sum = 0;
+  std::size_t count = 0;
+};
 
 const unsigned char kBuiltInModel[] = {
 #embed "general_model.bin"
@@ -46,8 +63,7 @@ GeneralModel::GeneralModel(Term words, Term markup, SignalPoints signals)
 }
 
 double GeneralModel::Term::ScaleOf(std::size_t feature_count) {
-  constexpr std::size_t kPadding = 20;
-  return 1 / std::sqrt(static_cast<double>(feature_count + kPadding));
+  return 1 / std::sqrt(static_cast<double>(feature_count + kAddedFeatures));
 }
 
 int GeneralModel::Term::SumOf(std::span<const std::uint32_t> hashes) const {
@@ -64,12 +80,8 @@ double GeneralModel::Term::ScoreOfSum(int sum, std::size_t feature_count) const 
 
 // A passage is the subject with any run of steps that has enough features to be sure. Quotations are left out.
 double GeneralModel::Term::ScoreOfText(const GeneralFeatures& features) const {
-  struct Total {
-    int sum = 0;
-    std::size_t count = 0;
-  };
   const std::span<const std::uint32_t> words = features.words;
-  std::vector<Total> totals(1);  // Of all steps before each.
+  std::vector<WeightTotal> totals(1);  // Of all steps before each.
   totals.reserve(features.steps.size() + 1);
   std::size_t begin = features.subject_end;
   for (const GeneralFeatures::Step& one : features.steps) {
@@ -78,15 +90,16 @@ double GeneralModel::Term::ScoreOfText(const GeneralFeatures& features) const {
     begin = one.end;
   }
   const int of_subject = SumOf(words.first(features.subject_end));
-  double score = Score(features.lead());
+  std::optional<WeightTotal> worst;
   for (std::size_t first = 0; first < totals.size(); ++first) {
     for (std::size_t end = first + 1; end < std::min(totals.size(), first + kPassageStepsMax + 1); ++end) {
-      const int sum = of_subject + totals[end].sum - totals[first].sum;
-      const std::size_t count = features.subject_end + totals[end].count - totals[first].count;
-      if (count >= features_to_be_sure) score = std::max(score, kShareOfPassage * ScoreOfSum(sum, count));
+      const WeightTotal passage{of_subject + totals[end].sum - totals[first].sum,
+                                features.subject_end + totals[end].count - totals[first].count};
+      if (passage.count >= features_to_be_sure && (!worst || passage.ScoresAbove(*worst))) worst = passage;
     }
   }
-  return score;
+  const double of_lead = Score(features.lead());
+  return worst ? std::max(of_lead, kShareOfPassage * ScoreOfSum(worst->sum, worst->count)) : of_lead;
 }
 
 double GeneralModel::Points(const GeneralFeatures& features) const {

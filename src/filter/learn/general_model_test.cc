@@ -108,6 +108,7 @@ TEST(GeneralModel, JudgesAReplyThatQuotesSpamAsAWhole) {
   const std::string quoting = "\n" + HarmlessText(1) + "> " + kWidowsLetter;
   EXPECT_LT(PointsOf(reply + quoting), 5);
   EXPECT_LT(PointsOf(reply + "Content-Type: text/html\n\n" + HarmlessText(1) + "<blockquote><p>" + kWidowsLetter), 5);
+  EXPECT_LT(PointsOf(reply + "Content-Type: text/html\n\nSee below<blockquote>" + HarmlessText(30) + kWidowsLetter), 5);
   EXPECT_GE(PointsOf(quoting), 6) << "it is no reply";
   EXPECT_GE(PointsOf(reply + "\n> " + HarmlessText(1) + kWidowsLetter), 6) << "only the harmless text is quoted";
 }

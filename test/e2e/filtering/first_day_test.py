@@ -42,7 +42,8 @@ GOOD = {subject: message(author, subject, body, **fields) for author, subject, b
     ('"Quayside Systems, Google reseller" <renewals@quayside.test>', "Your plan ends in June",
      "Dear customer,\nyour plan for twelve users ends in June. Please let us know whether we should renew it.", {}),
     ("noreply@scanpost-mail.test", "A letter has been scanned",
-     '<p>We have scanned a new letter for you. <a href="https://app.scanpost.test/l/5">Click here to read it</a>. We keep it for 60 days.', {}),
+     '<p>We have scanned a new letter for you. '
+     '<a href="https://app.scanpost.test/l/5">Click here to read it</a>. We keep it for 60 days.', {}),
     ("Sean McAfee <sean@boatyard.test>", "Our visit", "Dear Alice,\nmay we come on Thursday to see the workshop?\nSean", {}),
     ("Fern Cottage <orders@ferncottage.test>", "Your order", RECEIPT, {}))}
 FRAUDS = {subject: message(author, subject, LOCKED, **fields) for author, subject, fields in (

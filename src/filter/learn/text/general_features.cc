@@ -24,6 +24,7 @@ constexpr std::size_t kGeneralEndBytes = 2u << 10;  // Read behind those words, 
 constexpr std::size_t kGeneralEndWordsMax = 400;
 constexpr std::size_t kGeneralSubjectWordsMax = 40;
 constexpr std::size_t kGeneralTextBytesMax = 32u << 10;
+constexpr std::size_t kUsualGeneralFeatures = 2000;
 constexpr std::size_t kLettersMax = 24;
 constexpr std::size_t kRunLetters = 4;
 constexpr std::size_t kCountedHostsMax = 16;
@@ -48,7 +49,7 @@ Letter KindOfLetter(UChar32 c) {
 
 class WordCollector {
  public:
-  explicit WordCollector(bool is_reply) : is_reply_(is_reply) {}
+  explicit WordCollector(bool is_reply) : is_reply_(is_reply) { found_.words.reserve(kUsualGeneralFeatures); }
 
   void AddSubject(std::string_view subject);
   void AddText(std::string_view text);
@@ -70,6 +71,7 @@ class WordCollector {
   std::size_t words_in_step_ = 0;
   std::size_t words_of_text_ = 0;
   bool is_in_text_ = false;
+  bool begins_line_ = false;
   bool is_quoted_ = false;
   std::uint64_t place_ = 0;
   std::size_t words_left_ = 0;
@@ -142,6 +144,7 @@ void WordCollector::AddSubject(std::string_view subject) {
 
 void WordCollector::AddText(std::string_view text) {
   const std::string folded = mail::FoldLetters(text.substr(0, kGeneralTextBytesMax));
+  begins_line_ = true;
   const std::string_view rest = AddWords(folded, kWordOfText, kGeneralWordsMax);
   const auto end_of = [](std::string_view all) {
     return all.substr(all.size() - std::min(all.size(), kGeneralEndBytes));
@@ -155,14 +158,14 @@ std::string_view WordCollector::AddWords(std::string_view folded, std::uint64_t 
   place_ = place;
   words_left_ = words_max;
   word_before_ = 0;
-  for (bool begins_line = true; !folded.empty() && words_left_ > 0;) {
-    if (begins_line && is_reply_ && folded.starts_with('>') != is_quoted_) {
+  while (!folded.empty() && words_left_ > 0) {
+    if (begins_line_ && is_in_text_ && is_reply_ && folded.starts_with('>') != is_quoted_) {
       EndStep();
       is_quoted_ = !is_quoted_;
     }
     const std::string_view chunk(folded.begin(), std::ranges::find_if(folded, mail::IsSpace));
     if (!IsNoWord(chunk)) AddChunk(chunk);
-    begins_line = folded.substr(chunk.size()).starts_with('\n');
+    begins_line_ = folded.substr(chunk.size()).starts_with('\n');
     folded.remove_prefix(std::min(chunk.size() + 1, folded.size()));
   }
   return folded;
