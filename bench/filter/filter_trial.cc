@@ -3,19 +3,29 @@
 //
 //   model BASE64           a filter that has learned nothing, with this general model
 //   spam PATH, good PATH   an operator's label, as by `posthorn filter learn`
-//   report PATH            a user moves the mail to Junk
-//   kept PATH              a user reads and keeps it
+//   user NAME              the user of the commands that follow
+//   report PATH            the user moves the mail to Junk
+//   rescue PATH            the user moves it out of Junk
+//   kept PATH              the user reads and keeps it
 //   prove now              the proof, after which the site's model may be in use; prints nothing
 //   judge PATH             prints class, score and reasons of a mail for another user
 //   judge-own PATH         the same for the user who has reported and kept mail
+//   deliver PATH           the same, and the user's label of the mail will count for the earned threshold
+//   threshold now          prints the threshold for strangers
+//   record flawless        fills its record with labels that support the lowest one; `record empty` ends it
+#include <cstdint>
 #include <iostream>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "async/testing.h"
 #include "base/base64.h"
+#include "filter/copy_verdict.h"
 #include "filter/filter.h"
 #include "filter/learn/general_model.h"
 #include "filter/saved_mail.h"
@@ -29,9 +39,9 @@
 namespace {
 
 using filter::learn::Classifier;
+using filter::learn::EarnedThreshold;
 using filter::learn::GeneralModel;
-
-constexpr const char* kUser = "user@example.test";
+using filter::learn::StrangerVerdict;
 
 class Trial {
  public:
@@ -42,19 +52,58 @@ class Trial {
         filter_({.executor = context_.get_executor(), .clock = &clock_}, MakeRules()) {}
   ~Trial() { async::RunTask(context_, filter_.Stop()); }
 
-  void Teach(const std::string& label, const filter::SavedMail& mail) {
-    const bool is_of_user = label == "report" || label == "kept";
+  void Run(const std::string& command, const std::string& argument) {
+    if (command == "user") {
+      user_ = argument;
+    } else if (command == "prove") {
+      Prove();
+    } else if (command == "threshold") {
+      std::cout << classifier_->ForTeacher().proven().earned.points().value_or(EarnedThreshold::kUsual) << '\n';
+    } else if (command == "record" && argument == "empty") {
+      Count({.is_by_earned_threshold = true}, false);
+    } else if (command == "record") {
+      for (std::uint32_t i = 0; i < EarnedThreshold::kGoodMin; ++i) {
+        Count({.score = 0}, false);
+        Count({.score = EarnedThreshold::kLowest + i % 4 * EarnedThreshold::kStep}, true);
+      }
+    } else {
+      const std::string bytes = bench::ReadMailFile(argument);
+      RunOnMail(command, argument, filter::ReadSavedMail(bytes));
+    }
+  }
+
+ private:
+  void RunOnMail(const std::string& command, const std::string& path, const filter::SavedMail& mail) {
+    const bool is_spam = command == "spam" || command == "report";
+    if (command == "judge") {
+      Judge(mail, {});
+    } else if (command == "judge-own") {
+      Judge(mail, {user_});
+    } else if (command == "deliver") {
+      delivered_[path] = filter::AsStrangerVerdict(Judge(mail, {user_})).value();
+    } else if (Teach(command, is_spam, mail) && delivered_.contains(path)) {
+      Count(delivered_[path], is_spam);
+    }
+  }
+
+  // Returns whether the mail was learned.
+  bool Teach(const std::string& label, bool is_spam, const filter::SavedMail& mail) {
+    const bool is_of_user = label != "spam" && label != "good";
     const filter::learn::MailText text = filter::learn::ReadMail(mail.text);
     const filter::learn::Sample sample{.message = mail.text,
-                                       .user = is_of_user ? kUser : "",
+                                       .user = is_of_user ? std::string_view(user_) : std::string_view(),
                                        .text = &text,
                                        .signal_points = proof_.SignalPoints(text)};
+    return classifier_->With([&](Classifier& classifier) {
+      return label == "kept" ? classifier.LearnKept(sample) : classifier.Teach(sample, is_spam).is_new;
+    });
+  }
+
+  void Count(StrangerVerdict verdict, bool is_spam) {
     classifier_->With([&](Classifier& classifier) {
-      if (label == "kept") {
-        classifier.LearnKept(sample);
-      } else {
-        classifier.Teach(sample, label != "good");
-      }
+      filter::learn::ProvenModels proven = classifier.proven();
+      proven.earned.Count(verdict, is_spam);
+      classifier.Use(std::move(proven));
     });
   }
 
@@ -64,7 +113,7 @@ class Trial {
     });
   }
 
-  void Judge(const filter::SavedMail& mail, const std::vector<std::string_view>& accounts) {
+  mail::Verdict Judge(const filter::SavedMail& mail, const std::vector<std::string_view>& accounts) {
     const auto inspection = filter_.Inspect({.client_ip = mail.client_ip,
                                              .helo = mail.helo,
                                              .account = {},
@@ -72,13 +121,13 @@ class Trial {
                                              .recipients = accounts,
                                              .accounts = accounts});
     inspection->Add(mail.text);
-    const mail::Verdict verdict = async::RunTask(context_, inspection->End()).verdict;
+    mail::Verdict verdict = async::RunTask(context_, inspection->End()).verdict;
     std::cout << ToString(verdict.cls) << ' ' << verdict.score;
     for (const mail::Reason& reason : verdict.reasons) std::cout << ' ' << reason.name << '=' << reason.weight;
     std::cout << '\n';
+    return verdict;
   }
 
- private:
   filter::Rules MakeRules() const {
     using filter::signals::DomainLists;
     return {.steps = {std::make_shared<filter::HeaderStep>(filter::HeaderStep::Options{.hostname = "localhost"}),
@@ -94,6 +143,8 @@ class Trial {
   filter::ModelProof proof_;
   std::shared_ptr<filter::SharedClassifier> classifier_;
   filter::Filter filter_;
+  std::string user_ = "user@example.test";
+  std::map<std::string, StrangerVerdict> delivered_;  // By path.
 };
 
 }  // namespace
@@ -103,19 +154,8 @@ int main() {
   for (std::string command, argument; std::cin >> command && std::getline(std::cin >> std::ws, argument);) {
     if (command == "model") {
       trial.emplace(argument);
-      continue;
-    }
-    if (command == "prove") {
-      trial.value().Prove();
-      continue;
-    }
-    const std::string bytes = bench::ReadMailFile(argument);
-    if (command == "judge") {
-      trial.value().Judge(filter::ReadSavedMail(bytes), {});
-    } else if (command == "judge-own") {
-      trial.value().Judge(filter::ReadSavedMail(bytes), {kUser});
     } else {
-      trial.value().Teach(command, filter::ReadSavedMail(bytes));
+      trial.value().Run(command, argument);
     }
   }
 }

@@ -97,6 +97,32 @@ mail::Class ClassOf(const mail::Verdict& verdict, const Evidence& evidence, cons
   return evidence.is_bulk ? mail::Class::kBulk : mail::Class::kNormal;
 }
 
+bool HasKnownSender(const mail::Verdict& verdict) {
+  return std::ranges::any_of(verdict.reasons, [](const mail::Reason& reason) {
+    return reason.name == kCorrespondentReason || reason.name == kGoodSenderReason ||
+           reason.name == kGoodReputationReason || reason.name == kTrustedRelayReason;
+  });
+}
+
+// The points of a signal or a DNSBL are chosen so that it is not enough for Junk by itself.
+bool RestsOnOneFinding(const mail::Verdict& verdict) {
+  const auto is_against = [](const mail::Reason& reason) { return reason.weight > 0; };
+  return std::ranges::count_if(verdict.reasons, is_against) == 1 && PointsOfReason(verdict, kLikeSpamReason) == 0;
+}
+
+// The score is lifted as by a floor, so that scripts and mail programs find all Junk at the usual threshold.
+void ApplyEarnedThreshold(const Evidence& evidence, const Knowledge& knowledge, double suspect_from,
+                          CopyVerdict* copy) {
+  const std::optional<double> earned = knowledge.opinion.earned_threshold;
+  if (!earned || copy->verdict.score < *earned || mail::IsSpamClass(copy->verdict.cls)) return;
+  if (IsTrusted(evidence, knowledge) || HasKnownSender(copy->verdict) || RestsOnOneFinding(copy->verdict)) return;
+  RaiseToFloor({.level = Floor::Level::kJunk,
+                .reason = std::string(kEarnedThresholdReason),
+                .fact = fmt::format("at this site, mail from strangers is spam from {:.1f} points", *earned)},
+               suspect_from, &copy->verdict);
+  copy->teaches_reputation = false;
+}
+
 }  // namespace
 
 CopyVerdict JudgeCopy(const Evidence& evidence, const Knowledge& knowledge, const Thresholds& thresholds) {
@@ -109,6 +135,7 @@ CopyVerdict JudgeCopy(const Evidence& evidence, const Knowledge& knowledge, cons
   for (const Floor& floor : floors) RaiseToFloor(floor, suspect_from, &verdict);
   if (knowledge.impersonation)
     AddImpersonation(*knowledge.impersonation, suspect_from, evidence.points_of_rules, &verdict);
+  if (thresholds.takes_earned) ApplyEarnedThreshold(evidence, knowledge, suspect_from, &copy);
   if (mail::IsSpamClass(verdict.cls)) return copy;
   if (knowledge.is_flooded) {
     verdict.reasons.push_back({.name = std::string(mail::kFloodReason),
@@ -127,6 +154,12 @@ std::string RefusalOf(const Evidence& evidence, const Acquaintance& sender, bool
   return fmt::format(
       "5.7.1 Neither SPF nor DKIM proves that this is from {}, whose policy is to reject such mail (DMARC)",
       evidence.rejecting_domain);
+}
+
+std::optional<learn::StrangerVerdict> AsStrangerVerdict(const mail::Verdict& verdict) {
+  if (HasKnownSender(verdict) || verdict.cls == mail::Class::kUnjudged) return std::nullopt;
+  return learn::StrangerVerdict{.score = verdict.score,
+                                .is_by_earned_threshold = PointsOfReason(verdict, kEarnedThresholdReason) > 0};
 }
 
 mail::Verdict AddUp(std::vector<mail::Reason> reasons) {

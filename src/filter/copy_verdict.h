@@ -10,10 +10,14 @@
 #include "filter/evidence.h"
 #include "filter/impersonation/impersonation.h"
 #include "filter/learn/classifier.h"
+#include "filter/learn/earned_threshold.h"
 #include "filter/reputation/sender_facts.h"
 #include "mail/envelope/verdict.h"
 
 namespace filter {
+
+// Its points lift a stranger's score from the earned threshold to the usual one.
+inline constexpr std::string_view kEarnedThresholdReason = "earned_threshold";
 
 // What one account knows or has taught about a message. A stranger has no account, and only the site's knowledge.
 struct Knowledge {
@@ -29,7 +33,8 @@ struct Thresholds {
   double suspect_from = 0;
   double held_from = 0;
   bool enforces_dmarc = false;
-  bool is_refused = false;  // The client gets a refusal. Otherwise a copy that RefusalOf() names is quarantined.
+  bool is_refused = false;    // The client gets a refusal. Otherwise a copy that RefusalOf() names is quarantined.
+  bool takes_earned = false;  // learn::Opinion::earned_threshold applies.
 };
 
 struct CopyVerdict {
@@ -43,6 +48,9 @@ CopyVerdict JudgeCopy(const Evidence& evidence, const Knowledge& knowledge, cons
 
 // Returns the reply with which the reader's copy would be refused, or an empty string.
 std::string RefusalOf(const Evidence& evidence, const Acquaintance& sender, bool enforces_dmarc);
+
+// Returns what the verdict adds to the record of the earned threshold, or nothing if the sender was known.
+std::optional<learn::StrangerVerdict> AsStrangerVerdict(const mail::Verdict& verdict);
 
 // Returns a verdict of class normal whose points have one decimal, and add up to its score.
 mail::Verdict AddUp(std::vector<mail::Reason> reasons);

@@ -243,7 +243,8 @@ class RunningInspection final : public Inspection {
   void Conclude(Judgement* judgement) {
     const Mail& mail = inquiry_->mail();
     std::string refusal = is_queued_ ? std::string() : RefusalOfAll();
-    const Thresholds thresholds{rules_->suspect_from, rules_->held_from, rules_->enforces_dmarc, !refusal.empty()};
+    const Thresholds thresholds{rules_->suspect_from, rules_->held_from, rules_->enforces_dmarc, !refusal.empty(),
+                                rules_->takes_earned_threshold};
     if (!refusal.empty()) judgement->refusal = std::move(refusal);
     CopyVerdict common = JudgeCopy(evidence_, KnowledgeOf(0), thresholds);
     // Nobody would release it, and the traps' account is a quarantine itself.

@@ -48,6 +48,7 @@ struct Rules {
   bool enforces_dmarc = false;       // Refuses what its author's domain wants refused.
   std::shared_ptr<decoder::Decoders> decoders{};  // Shared with the node. Null: PDFs and images are not decoded.
   decoder::Settings decoding{};
+  bool takes_earned_threshold = true;  // False: `suspect_from` is the operator's own, and holds for strangers too.
 };
 
 struct FilterMetrics {

@@ -8,7 +8,7 @@
 namespace admin {
 
 // As op::kFilterModel.
-boost::json::object FilterModelJson(const filter::learn::Classifier& classifier);
+boost::json::object FilterModelJson(const filter::Trainer& teacher);
 
 void AddFilterModelCommands(const NodeParts* parts, CommandTable* table);
 

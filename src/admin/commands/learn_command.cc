@@ -90,7 +90,7 @@ async::Task<Result<json::object>> LearnMails(const NodeParts* parts, op::FilterL
                       {"surprising", surprising},
                       {"spam", parts->teacher->classifier().spam_count()},
                       {"good", parts->teacher->classifier().good_count()}};
-  if (request.last) result["model"] = FilterModelJson(parts->teacher->classifier());
+  if (request.last) result["model"] = FilterModelJson(*parts->teacher);
   co_return result;
 }
 

@@ -17,13 +17,22 @@ inline constexpr Shape kModelComparison{"ModelComparison", {{kText, {"time"}},
     {kModelErrors, {"built_in"}, "Without any training"},
     {kModelErrors, {"in_use"}, "The model that was in use before the comparison"},
     {kModelErrors, {"candidate"}, "The newly trained model"}}};
+inline constexpr Shape kThresholdEvidence{"ThresholdEvidence", {{kNumber, {"points"}},
+    {kInteger, {"good_in_junk"}, "Good mail in the record that has at least these points"},
+    {kInteger, {"spam_gained"}, "Reported spam that has them, and less than the usual threshold"}}};
+inline constexpr Shape kStrangerThreshold{"StrangerThreshold", {
+    {kNumber, {"points"}, "The spam threshold for strangers"},
+    {OneOf("usual|earned|configured"), {"source"}},
+    {kInteger, {"good"}, "Good mail from strangers in the record"},
+    {List(kThresholdEvidence), {"evidence"}, "For each threshold that can be earned"}}};
 inline constexpr Shape kFilterModel{"FilterModel", {
     {Optional(kSiteModel), {"in_use"}, "Absent: the built-in model alone"},
     {Optional(kSiteModel), {"previous"}, "Where a rollback leads. Absent: to the built-in model alone"},
     {kBool, {"paused"}, "No new model takes over, because of a rollback"},
     {OneOf("too_few_labels|too_few_held_out|nothing_new|worse|paused|took_over"), {"outcome"},
      "Of the latest comparison"},
-    {Optional(kModelComparison), {"comparison"}, "The latest"}}, &kTraining};
+    {Optional(kModelComparison), {"comparison"}, "The latest"},
+    {Optional(kStrangerThreshold), {"strangers"}, "Absent: an older release has answered"}}, &kTraining};
 
 struct FilterModel : Request {
   static constexpr Declaration kDeclaration{"filter.model", kReads,

@@ -89,6 +89,10 @@ struct Classifier::State {
     return proven.in_use == nullptr ? 0 : proven.in_use->Points(mail.features.all);
   }
   CommonPoints CommonPointsOf(const Mail& mail) const { return {GeneralPoints(mail), SitePoints(mail)}; }
+  std::optional<double> EarnedThresholdFor(const Mail& mail) const {
+    const bool applies = proven.earned.points() && proven.in_use != nullptr && proven.in_use->Covers(mail.features.all);
+    return applies ? proven.earned.points() : std::nullopt;
+  }
   // Without what was reported.
   Opinion OpinionOf(const Mail& mail, CommonPoints common) const;
   // 0 to 1: how much the site's learner is heard.
@@ -130,10 +134,12 @@ Opinions Classifier::JudgeFor(std::span<const std::string> users, const Sample& 
   State::Mail mail = state_->Look(sample, State::Purpose::kJudge);
   const std::vector<std::size_t> near = state_->reports.FindNear(mail.reported);
   Opinions opinions{.common = earlier ? *earlier : state_->CommonPointsOf(mail), .of_users = {}};
+  const std::optional<double> earned_threshold = state_->EarnedThresholdFor(mail);
   opinions.of_users.reserve(users.size());
   for (const std::string& user : users) {
     state_->SetUser(user, State::Purpose::kJudge, &mail);
     opinions.of_users.push_back(state_->Judge(mail, opinions.common, near));
+    opinions.of_users.back().earned_threshold = earned_threshold;
   }
   return opinions;
 }

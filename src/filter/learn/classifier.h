@@ -51,6 +51,8 @@ struct Opinion {
   double reported = 0;
   Reporter reporter = Reporter::kOthers;
   Sketch sketch = {};
+  // The threshold that the site has earned for strangers. Empty: none, or the site's ham lacks the mail's language.
+  std::optional<double> earned_threshold{};
 };
 
 // The points of a mail's content by the models that all users share.

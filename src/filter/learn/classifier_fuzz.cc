@@ -23,6 +23,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     CHECK(!done.error().message().empty());
   }
   base::Ignore(Classifier::Read(Pack({.content = content, .version = 2}), Classifier::Start::kEmpty));
+  PackedModel models = filter::learn::Unpack(filter::learn::ProvenModels().Write(0)).value();
+  models.appendix = content;
+  base::Ignore(filter::learn::ProvenModels::Read(Pack(models), 0));
   auto proven = filter::learn::ProvenModels::Read(Pack({.kind = PackedModel::Kind::kProven, .content = content}), 0);
   if (proven.has_value()) {
     Classifier judge(0, Classifier::Start::kEmpty);

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <iterator>
 #include <memory>
 #include <utility>
+#include <vector>
 
 namespace filter::learn {
 namespace {
@@ -17,7 +19,13 @@ constexpr double kSpamMargin = 0.25;
 constexpr double kReferenceQuantile = 0.5;
 constexpr double kReferenceMargin = 2.25;
 constexpr double kSpamAboveMin = 1;
-// The same for good mail, below the scores of nearly all spam.
+// Letters resemble spam most, and many sites' ham has none. They get points only beyond nearly all of the reference's.
+constexpr double kLetterQuantile = 0.9;
+// A tenth of real letters have so many built-in points, whereas made ones get credit for their senders.
+constexpr double kLetterPointsMin = 2;
+// The share of the reference that an earned threshold may put into Junk.
+constexpr double kReferenceBelowUsualMax = 0.01;
+// The threshold for good mail lies below the scores of nearly all spam.
 constexpr double kSpamQuantile = 0.02;
 constexpr double kGoodMargin = 1;
 constexpr double kGoodBelowMax = -4;
@@ -34,7 +42,7 @@ struct TestCase {
   std::uint64_t id = 0;
   double built_in_points = 0;
   double points_in_use = 0;
-  SiteModel::Score score{};  // By the candidate.
+  SiteScore score{};  // By the candidate.
 };
 using TestCases = std::vector<TestCase>;
 
@@ -44,10 +52,17 @@ struct TestSet {
   TestCases reference;
 };
 
+ProvenModels TestCandidate(const Training& training, const ProofTerms& terms, ProvenModels proven);
+std::shared_ptr<const SiteModel> ProveAgain(std::shared_ptr<const SiteModel> model, const Training& training,
+                                            const ProofTerms& terms);
+double LowestThreshold(const Reference& reference, const SiteModel* in_use);
 TestSet MakeTestSet(const Training& training, const Reference& reference, const SiteModel& candidate,
                     const SiteModel* in_use);
+TestCases TestsOfReference(const Reference& reference, const SiteModel& candidate, const SiteModel* in_use);
 std::uint32_t DropDoubtful(TestSet* tests);
 Thresholds FitThresholds(const TestSet& tests, const SiteModel* in_use);
+double FitLetterThreshold(const TestCases& reference);
+Errors RaiseUntilHarmless(const TestSet& tests, const Errors& allowed, double junk_from, Thresholds* thresholds);
 Errors CountErrors(const TestSet& tests, double junk_from, const std::function<double(const TestCase&)>& points_of);
 Outcome OutcomeOf(const Comparison& comparison, const Training& training, const ProvenModels& proven, bool is_first);
 
@@ -62,6 +77,16 @@ void Reference::Add(Mail mail) {
 }
 
 ProvenModels Prove(const Training& training, const ProofTerms& terms, ProvenModels proven) {
+  proven.in_use = ProveAgain(proven.in_use, training, terms);
+  proven.previous = ProveAgain(proven.previous, training, terms);
+  proven = TestCandidate(training, terms, std::move(proven));
+  proven.earned.Earn(LowestThreshold(*terms.reference, proven.in_use.get()));
+  return proven;
+}
+
+namespace {
+
+ProvenModels TestCandidate(const Training& training, const ProofTerms& terms, ProvenModels proven) {
   auto candidate = std::make_shared<SiteModel>(*training.learner, terms.reference->everyday);
   const TestSet all = MakeTestSet(training, *terms.reference, *candidate, proven.in_use.get());
   TestSet tests = all;
@@ -73,15 +98,8 @@ ProvenModels Prove(const Training& training, const ProofTerms& terms, ProvenMode
   comparison.built_in = CountErrors(tests, terms.junk_from, [](const TestCase&) { return 0.0; });
   comparison.in_use = CountErrors(tests, terms.junk_from, &TestCase::points_in_use);
 
-  Thresholds& thresholds = candidate->thresholds = FitThresholds(tests, proven.in_use.get());
-  const auto points_of = [&thresholds](const TestCase& test) { return thresholds.PointsOf(test.score.total); };
-  for (int attempt = 1;; ++attempt) {
-    comparison.candidate = CountErrors(tests, terms.junk_from, points_of);
-    const bool junks_more = comparison.candidate.good_in_junk > comparison.in_use.good_in_junk ||
-                            comparison.candidate.reference_in_junk > comparison.in_use.reference_in_junk;
-    if (!junks_more || attempt == kAttempts) break;
-    thresholds.spam_above += kThresholdStep;
-  }
+  candidate->thresholds = FitThresholds(tests, proven.in_use.get());
+  comparison.candidate = RaiseUntilHarmless(tests, comparison.in_use, terms.junk_from, &candidate->thresholds);
   comparison.outcome = OutcomeOf(comparison, training, proven, is_first);
   if (comparison.outcome != Outcome::kTookOver) return proven;
 
@@ -90,13 +108,39 @@ ProvenModels Prove(const Training& training, const ProofTerms& terms, ProvenMode
   candidate->good_count = training.good_count;
   candidate->spam_count = training.spam_count;
   for (const TestCases* const cases : {&all.good, &all.spam}) {
-    for (const TestCase& test : *cases) candidate->held_out_points[test.id] = points_of(test);
+    for (const TestCase& test : *cases)
+      candidate->held_out_points[test.id] = candidate->thresholds.PointsOf(test.score);
   }
   proven.previous = std::exchange(proven.in_use, std::move(candidate));
   return proven;
 }
 
-namespace {
+// The model keeps its weights, because the training data may have labels that an operator has rolled back. Its own
+// labels are gone, so the reference alone tests it. Returns null if it fails.
+std::shared_ptr<const SiteModel> ProveAgain(std::shared_ptr<const SiteModel> model, const Training& training,
+                                            const ProofTerms& terms) {
+  if (model == nullptr || model->has_vocabulary()) return model;
+  auto again = std::make_shared<SiteModel>(*model);
+  again->TakeVocabulary(training.learner->weights());
+  const TestSet tests{.good = {}, .spam = {}, .reference = TestsOfReference(*terms.reference, *again, nullptr)};
+  again->thresholds.letters_above = FitLetterThreshold(tests.reference);
+  const Errors built_in = CountErrors(tests, terms.junk_from, &TestCase::points_in_use);
+  const Errors errors = RaiseUntilHarmless(tests, built_in, terms.junk_from, &again->thresholds);
+  return errors.reference_in_junk <= built_in.reference_in_junk ? again : nullptr;
+}
+
+// The site's record has only the kinds of good mail that the site has had, so the reference limits the threshold too.
+double LowestThreshold(const Reference& reference, const SiteModel* in_use) {
+  if (in_use == nullptr) return EarnedThreshold::kUsual;
+  std::vector<double> scores;
+  for (const TestCase& test : TestsOfReference(reference, *in_use, nullptr)) {
+    const double score = test.built_in_points + in_use->thresholds.PointsOf(test.score);
+    if (test.score.is_covered && score < EarnedThreshold::kUsual) scores.push_back(score);
+  }
+  std::ranges::sort(scores, std::greater());
+  const auto allowed = static_cast<std::size_t>(kReferenceBelowUsualMax * static_cast<double>(scores.size()));
+  return scores.empty() ? EarnedThreshold::kLowest : std::nextafter(scores[allowed], EarnedThreshold::kUsual);
+}
 
 double PointsInUse(const SiteModel* in_use, std::uint64_t id, const Features& features) {
   if (in_use == nullptr) return 0;
@@ -115,19 +159,34 @@ TestSet MakeTestSet(const Training& training, const Reference& reference, const 
   TestSet tests;
   std::ranges::transform(training.labels->good(), std::back_inserter(tests.good), test_of);
   std::ranges::transform(training.labels->spam(), std::back_inserter(tests.spam), test_of);
-  for (const Reference::Mail& mail : reference.tests) {
-    tests.reference.push_back({.built_in_points = mail.built_in_points,
-                               .points_in_use = PointsInUse(in_use, 0, mail.features),
-                               .score = candidate.ScoreOf(mail.features)});
-  }
+  tests.reference = TestsOfReference(reference, candidate, in_use);
   const auto total = [](const TestCase& test) { return test.score.total; };
   std::ranges::sort(tests.good, {}, total);
   std::ranges::sort(tests.spam, {}, total);
-  std::ranges::sort(tests.reference, {}, [](const TestCase& test) { return test.score.of_body; });
   return tests;
 }
 
-SiteModel::Score ScoreAt(const TestCases& cases, double quantile) {
+// A letter is scored with the worst header that it could have.
+SiteScore ScoreOfReference(const SiteModel& model, const Features& features) {
+  SiteScore score = model.ScoreOf(features);
+  if (score.is_letter) score.total = std::max(score.total, score.of_body + Thresholds::kLetterHeaderMax);
+  return score;
+}
+
+TestCases TestsOfReference(const Reference& reference, const SiteModel& candidate, const SiteModel* in_use) {
+  TestCases tests;
+  for (const Reference::Mail& mail : reference.tests) {
+    TestCase& test = tests.emplace_back();
+    test.score = ScoreOfReference(candidate, mail.features);
+    test.built_in_points =
+        test.score.is_letter ? std::max(mail.built_in_points, kLetterPointsMin) : mail.built_in_points;
+    if (in_use != nullptr) test.points_in_use = in_use->thresholds.PointsOf(ScoreOfReference(*in_use, mail.features));
+  }
+  std::ranges::sort(tests, {}, [](const TestCase& test) { return test.score.of_body; });
+  return tests;
+}
+
+SiteScore ScoreAt(const TestCases& cases, double quantile) {
   return cases[static_cast<std::size_t>(quantile * static_cast<double>(cases.size()))].score;
 }
 
@@ -142,7 +201,8 @@ std::uint32_t DropDoubtful(TestSet* tests) {
 }
 
 Thresholds FitThresholds(const TestSet& tests, const SiteModel* in_use) {
-  Thresholds fitted{.good_below = kGoodBelowMax, .spam_above = kSpamAboveMin};
+  Thresholds fitted{
+      .good_below = kGoodBelowMax, .spam_above = kSpamAboveMin, .letters_above = FitLetterThreshold(tests.reference)};
   if (!tests.good.empty()) {
     fitted.spam_above = std::max(fitted.spam_above, ScoreAt(tests.good, kGoodQuantile).total + kSpamMargin);
   }
@@ -161,6 +221,26 @@ Thresholds FitThresholds(const TestSet& tests, const SiteModel* in_use) {
     fitted.good_below = std::min(fitted.good_below, in_use->thresholds.good_below);
   }
   return fitted;
+}
+
+double FitLetterThreshold(const TestCases& reference) {
+  TestCases letters;
+  std::ranges::copy_if(reference, std::back_inserter(letters),
+                       [](const TestCase& test) { return test.score.is_letter && test.score.is_covered; });
+  return letters.empty() ? 0 : ScoreAt(letters, kLetterQuantile).of_body + Thresholds::kLetterHeaderMax;
+}
+
+// Returns the errors with the last thresholds that it has tried.
+Errors RaiseUntilHarmless(const TestSet& tests, const Errors& allowed, double junk_from, Thresholds* thresholds) {
+  const auto points_of = [thresholds](const TestCase& test) { return thresholds->PointsOf(test.score); };
+  for (int attempt = 1;; ++attempt) {
+    const Errors errors = CountErrors(tests, junk_from, points_of);
+    const bool junks_more =
+        errors.good_in_junk > allowed.good_in_junk || errors.reference_in_junk > allowed.reference_in_junk;
+    if (!junks_more || attempt == kAttempts) return errors;
+    thresholds->spam_above += kThresholdStep;
+    thresholds->letters_above += kThresholdStep;
+  }
 }
 
 Errors CountErrors(const TestSet& tests, double junk_from, const std::function<double(const TestCase&)>& points_of) {

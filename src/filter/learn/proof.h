@@ -40,8 +40,9 @@ struct Training {
   std::uint64_t spam_count = 0;
 };
 
-// Makes a candidate of the training and compares it with the model in use. Returns `proven` with that comparison, and
-// with the candidate in use if it has passed.
+// Makes a candidate of the training and compares it with the model in use. Returns `proven` with that comparison,
+// with the candidate in use if it has passed, and with the threshold that the site has earned. The models of an older
+// program are first tested again, and given up if they fail.
 ProvenModels Prove(const Training& training, const ProofTerms& terms, ProvenModels proven);
 
 }  // namespace filter::learn

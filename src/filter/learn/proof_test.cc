@@ -2,6 +2,7 @@
 
 #include <fstream>
 #include <iterator>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,13 +17,35 @@ namespace {
 
 class ProofTest : public testing::Test {
  protected:
-  // Mails of a topic share a vocabulary, and nothing else.
+  // Mails of a topic share a vocabulary, and with other topics only their language.
   std::string MailAbout(const std::string& topic, const std::string& more = "") {
     std::string mail = "From: " + topic + "@" + topic + ".test\r\nSubject: " + topic + "\r\n\r\n" + more;
     for (int word = 0; word < 25; ++word) {
       mail += topic + static_cast<char>('a' + random_.Below(8)) + static_cast<char>('a' + random_.Below(5)) + ' ';
     }
-    return mail;
+    return mail + WordsOfLanguage(language_, 50, &random_);
+  }
+  // Returns what the last release would have stored of the models.
+  ProvenModels AsReleased() const {
+    PackedModel packed = Unpack(classifier_.proven().Write(7)).value();
+    packed.appendix.clear();
+    return ProvenModels::Read(Pack(packed), 7).value();
+  }
+  void TeachForeignSpam() {
+    TeachBoth(100);
+    language_ = "foreign";
+    Teach(40, "pills", true);
+  }
+  void GiveFlawlessRecord() {
+    ProvenModels proven = classifier_.proven();
+    for (std::uint32_t i = 0; i < EarnedThreshold::kGoodMin; ++i) {
+      proven.earned.Count({.score = 0}, false);
+      proven.earned.Count({.score = 4 + i % 4 * 0.5}, true);
+    }
+    classifier_.Use(proven);
+  }
+  std::optional<double> ThresholdFor(const std::string& mail) const {
+    return classifier_.Judge({.message = mail, .user = {}}).earned_threshold;
   }
   void Teach(int count, const std::string& topic, bool is_spam, const std::string& more = "") {
     for (int i = 0; i < count; ++i) classifier_.Learn({.message = MailAbout(topic, more), .user = {}}, is_spam);
@@ -37,6 +60,7 @@ class ProofTest : public testing::Test {
   Outcome Prove() { return ProveAndUse(&classifier_).outcome; }
 
   base::Random random_{1};
+  std::string language_ = "own";
   Classifier classifier_{7, Classifier::Start::kEmpty};
 };
 
@@ -62,9 +86,86 @@ TEST_F(ProofTest, UnfamiliarMailGetsNoPoints) {
   EXPECT_EQ(PointsOf(MailAbout("train")), 0);
 }
 
+TEST_F(ProofTest, ALanguageThatOnlyTheSpamHasGetsNoPoints) {
+  TeachForeignSpam();
+  ASSERT_EQ(Prove(), Outcome::kTookOver);
+  EXPECT_EQ(PointsOf(MailAbout("train")), 0);
+  Teach(1, "boats", false);
+  Prove();
+  EXPECT_EQ(PointsOf(MailAbout("train")), 0) << "one good mail is not the language";
+  Teach(30, "boats", false);
+  ASSERT_EQ(Prove(), Outcome::kTookOver);
+  EXPECT_LT(PointsOf(MailAbout("train")), 1);
+  EXPECT_GE(PointsOf(MailAbout("pills")), 6) << "now that the ham has its language";
+}
+
+TEST_F(ProofTest, AReleasedModelIsProvedAgainWithoutItsLabels) {
+  TeachForeignSpam();
+  ASSERT_EQ(Prove(), Outcome::kTookOver);
+  ProvenModels released = AsReleased();
+  released.previous = released.in_use;
+  released.is_paused = true;
+  classifier_ = Classifier::Read(classifier_.Write(), Classifier::Start::kEmpty).value();
+  classifier_.Use(released);
+  const std::string foreign = MailAbout("train");
+  ASSERT_GT(PointsOf(foreign), 0);
+  ASSERT_TRUE(classifier_.proven().NeedsNewProof());
+  Prove();
+  EXPECT_FALSE(classifier_.proven().NeedsNewProof());
+  EXPECT_TRUE(classifier_.proven().is_paused);
+  EXPECT_EQ(PointsOf(foreign), 0);
+  language_ = "own";
+  EXPECT_GE(PointsOf(MailAbout("pills")), 6);
+  classifier_.Use(classifier_.proven().RolledBack());
+  EXPECT_EQ(PointsOf(foreign), 0);
+}
+
+// The reference has its own header, as the built-in one has, and so its letters alone would score low.
+TEST_F(ProofTest, LettersGetNoPointsForAHeaderThatOnlyTheSpamHas) {
+  TeachBoth(60);
+  const auto letter = [this] {
+    const std::string text = MailAbout("train");
+    return "From: pills@pills.test\r\nSubject: pills" + text.substr(text.find("\r\n\r\n"));
+  };
+  ASSERT_EQ(Prove(), Outcome::kTookOver);
+  const double unguarded = PointsOf(letter());
+  ASSERT_GT(unguarded, 2) << "without a reference";
+  std::vector<std::string> reference;
+  for (int i = 0; i < 40; ++i) reference.push_back(MailAbout("hotel"));
+  classifier_.Use(AsReleased());
+  ProveAndUse(&classifier_, reference);
+  EXPECT_GT(classifier_.proven().in_use->thresholds.letters_above, 2);
+  EXPECT_LT(PointsOf(letter()), unguarded - 2);
+  EXPECT_GE(PointsOf(MailAbout("pills")), 6);
+}
+
+TEST_F(ProofTest, AnEarnedThresholdHoldsInCopiesAndOnlyForTheHamsLanguage) {
+  TeachBoth(40);
+  GiveFlawlessRecord();
+  EXPECT_EQ(ThresholdFor(MailAbout("train")), std::nullopt) << "before the proof";
+  Prove();
+  classifier_ = Classifier::Read(classifier_.WriteCopy(), Classifier::Start::kEmpty).value();
+  EXPECT_EQ(ThresholdFor(MailAbout("train")), 4);
+  language_ = "foreign";
+  EXPECT_EQ(ThresholdFor(MailAbout("train")), std::nullopt);
+  classifier_.Use(classifier_.proven().RolledBack());
+  Prove();
+  EXPECT_EQ(classifier_.proven().earned.points(), std::nullopt) << "without a model of the site";
+}
+
+TEST_F(ProofTest, TheReferenceLimitsTheEarnedThreshold) {
+  TeachBoth(40);
+  GiveFlawlessRecord();
+  Reference reference;
+  for (int i = 0; i < 20; ++i) {
+    reference.Add({.features = FindFeatures(ReadMail(MailAbout("hotel")), 7).all, .built_in_points = 4.5});
+  }
+  EXPECT_EQ(learn::Prove(classifier_.training(), {.reference = &reference}, classifier_.proven()).earned.points(), 5);
+}
+
 TEST_F(ProofTest, WhatEverydayMailHasDoesNotCountAgainstIt) {
-  std::string footer;
-  for (int word = 0; word < 100; ++word) footer += "footer" + std::to_string(word) + ' ';
+  std::string footer = WordsOfLanguage(language_, 150, &random_);
+  for (int word = 0; word < 40; ++word) footer += "footer" + std::to_string(word) + ' ';
   for (int i = 0; i < 40; ++i) {
     Teach(1, "pills", true, footer);
     Teach(1, "boats", false);
@@ -191,6 +292,10 @@ TEST_F(ProofTest, DamagedModelsAndThoseOfAnotherSeedAreRefused) {
   EXPECT_FALSE(ProvenModels::Read(bytes, 8).has_value());
   EXPECT_FALSE(ProvenModels::Read(classifier_.Write(), 7).has_value());
   const PackedModel whole = Unpack(bytes).value();
+  for (std::size_t size = 1; size < whole.appendix.size(); size += 1 + size / 4) {
+    const PackedModel cut{.kind = whole.kind, .content = whole.content, .appendix = whole.appendix.substr(0, size)};
+    EXPECT_FALSE(ProvenModels::Read(Pack(cut), 7)) << size;
+  }
   for (std::size_t size = 0; size < whole.content.size(); size += 1 + size / 4) {
     EXPECT_FALSE(ProvenModels::Read(Pack({.kind = whole.kind, .content = whole.content.substr(0, size)}), 7)) << size;
   }

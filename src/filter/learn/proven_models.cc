@@ -19,19 +19,34 @@ void ForEachCount(Latest* latest, Visit visit) {
   }
 }
 
-bool ReadOptionalModel(base::Decoder* in, std::shared_ptr<const SiteModel>* model) {
+// `appendix` is null if an older program wrote the models.
+bool ReadOptionalModel(base::Decoder* in, base::Decoder* appendix, std::shared_ptr<const SiteModel>* model) {
   if (in->U8() == 0) return in->ok();
   std::optional<SiteModel> read = SiteModel::Read(in);
-  if (!read) return false;
+  if (!read || (appendix != nullptr && !read->ReadAppendix(appendix))) return false;
   *model = std::make_shared<const SiteModel>(*std::move(read));
+  return true;
+}
+
+bool ReadEarned(base::Decoder* appendix, EarnedThreshold* earned) {
+  if (appendix == nullptr) return true;
+  std::optional<EarnedThreshold> read = EarnedThreshold::Read(appendix);
+  if (!read) return false;
+  *earned = *std::move(read);
   return true;
 }
 
 }  // namespace
 
+bool ProvenModels::NeedsNewProof() const {
+  return (in_use != nullptr && !in_use->has_vocabulary()) || (previous != nullptr && !previous->has_vocabulary());
+}
+
 std::string ProvenModels::Write(std::uint64_t seed) const {
   std::string content;
+  std::string appendix;
   base::Encoder out(content);
+  base::Encoder appendix_out(appendix);
   out.U64(seed);
   out.U32(takeovers);
   out.U8(is_paused ? 1 : 0);
@@ -40,9 +55,12 @@ std::string ProvenModels::Write(std::uint64_t seed) const {
   ForEachCount(&latest, [&out](const std::uint32_t* count) { out.U32(*count); });
   for (const SiteModel* const model : {in_use.get(), previous.get()}) {
     out.U8(model == nullptr ? 0 : 1);
-    if (model != nullptr) model->Write(&out);
+    if (model == nullptr) continue;
+    model->Write(&out);
+    model->WriteAppendix(&appendix_out);
   }
-  return Pack({.kind = PackedModel::Kind::kProven, .content = std::move(content)});
+  earned.Write(&appendix_out);
+  return Pack({.kind = PackedModel::Kind::kProven, .content = std::move(content), .appendix = std::move(appendix)});
 }
 
 base::Result<ProvenModels> ProvenModels::Read(std::string_view bytes, std::uint64_t seed) {
@@ -53,8 +71,12 @@ base::Result<ProvenModels> ProvenModels::Read(std::string_view bytes, std::uint6
   read.latest.outcome = static_cast<Outcome>(in.U8());
   read.latest.time = base::WallTimeOf(in.I64());
   ForEachCount(&read.latest, [&in](std::uint32_t* count) { *count = in.U32(); });
+  base::Decoder appendix_in(packed.appendix);
+  base::Decoder* const appendix = packed.appendix.empty() ? nullptr : &appendix_in;
   const bool is_valid = packed.kind == PackedModel::Kind::kProven && read.latest.outcome <= Outcome::kTookOver &&
-                        ReadOptionalModel(&in, &read.in_use) && ReadOptionalModel(&in, &read.previous) && in.AtEnd();
+                        ReadOptionalModel(&in, appendix, &read.in_use) &&
+                        ReadOptionalModel(&in, appendix, &read.previous) && in.AtEnd() &&
+                        ReadEarned(appendix, &read.earned);
   if (!is_valid) return base::Error(base::Errc::kCorrupt, "the site's model is invalid");
   return read;
 }

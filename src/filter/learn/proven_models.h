@@ -1,4 +1,4 @@
-// ProvenModels: the site's model that judges mail, the one before it, and the latest comparison.
+// ProvenModels: the site's model that judges mail, the one before it, the latest comparison and the earned threshold.
 #pragma once
 
 #include <cstdint>
@@ -8,6 +8,7 @@
 
 #include "base/result.h"
 #include "filter/learn/comparison.h"
+#include "filter/learn/earned_threshold.h"
 
 namespace filter::learn {
 
@@ -20,11 +21,14 @@ struct ProvenModels {
   std::uint32_t takeovers = 0;                  // The number of the newest model.
   bool is_paused = false;                       // No model takes over.
   Comparison latest{};
+  EarnedThreshold earned{};
 
   // It pauses takeovers, because the next candidate has learned the same labels as the model that is given up.
   ProvenModels RolledBack() const {
-    return {.in_use = previous, .takeovers = takeovers, .is_paused = true, .latest = latest};
+    return {.in_use = previous, .takeovers = takeovers, .is_paused = true, .latest = latest, .earned = earned};
   }
+  // Whether an older program has made one of the models, whose proof did not look for what the ham lacks.
+  bool NeedsNewProof() const;
 
   // docs/format/model.md, "The proven models". `seed` is that of the classifier, whose hashes the models depend on.
   std::string Write(std::uint64_t seed) const;

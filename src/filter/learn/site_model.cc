@@ -1,8 +1,10 @@
 #include "filter/learn/site_model.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cmath>
+#include <span>
 
 #include "filter/learn/kept_cells.h"
 
@@ -26,6 +28,31 @@ constexpr int kEmphasisMask = (1 << kEmphasisBits) - 1;
 constexpr int kWeightStepsMax = (1 << (15 - kEmphasisBits)) - 1;
 constexpr float kEmphasisStep = 0.5;
 constexpr float kWeightStep = 1.0 / 128;
+
+// A word is shared if it is in this share of the ham, and not much more common in the spam. A word that is much more
+// common in the spam, and in twice this share of it, is lacking. All other words are too rare to tell.
+constexpr float kCommonWordShare = 0.01;
+constexpr float kSpamPerHamMax = 8;
+enum WordKind : std::uint8_t { kRareWord, kSharedWord, kLackingWord };  // Stored: never renumber.
+// Any two languages share some names, numbers and short words.
+constexpr std::size_t kSharedByChance = 4;
+constexpr std::size_t kWordsPerSharedByChance = 10;
+
+std::uint8_t KindOfWord(const Weights& weights, Weights::Cell cell) {
+  const float in_good = weights.ShareOfGood(cell);
+  const float in_spam = weights.ShareOfSpam(cell);
+  if (in_spam <= kSpamPerHamMax * in_good) return in_good >= kCommonWordShare ? kSharedWord : kRareWord;
+  return in_spam >= 2 * kCommonWordShare ? kLackingWord : kRareWord;
+}
+
+// Spam in the ham's language has many lacking words too, but more shared ones. `kind_of` takes a cell.
+template <class KindOf>
+bool HasSharedWords(const Features& features, KindOf kind_of) {
+  const std::span<const std::uint32_t> words = features.Of(kLowerWords);
+  std::array<std::size_t, kLackingWord + 1> counts = {};
+  for (const std::uint32_t hash : words) counts[kind_of(Weights::CellOf(hash))] += 1;
+  return counts[kSharedWord] >= counts[kLackingWord] + kSharedByChance + words.size() / kWordsPerSharedByChance;
+}
 
 // Adds up the cells of one group of features.
 class CellSum {
@@ -68,9 +95,11 @@ bool IsOfTransport(std::size_t group) {
   return group == kRouteWords || group == kFieldWords || group == kFieldNames || group == kFieldShapes;
 }
 
-SiteModel::Score ScoreOfSums(const SiteLearner::Sums& sums) {
+SiteScore ScoreOfSums(const SiteLearner::Sums& sums, const Features& features, bool is_covered) {
   const SiteLearner::Reading reading = SiteLearner::Normalize(sums);
-  SiteModel::Score score{.of_body = reading.scores[static_cast<std::size_t>(Side::kBody)]};
+  SiteScore score{.of_body = reading.scores[static_cast<std::size_t>(Side::kBody)],
+                  .is_covered = is_covered,
+                  .is_letter = features.Of(kLinkWords).empty()};
   for (std::size_t group = 0; group < kGroups; ++group) {
     score.total += (IsOfTransport(group) ? kTransportShare : 1) * reading.scales[group] * sums[group].weight;
   }
@@ -84,9 +113,13 @@ void EverydayFeatures::Add(const Features& mail) {
   mails_ += 1;
 }
 
-double Thresholds::PointsOf(double score) const {
-  return std::clamp(kSpamPointsPerScore * (score - spam_above), 0.0, kSpamPointsMax) -
-         std::clamp(kGoodPointsPerScore * (good_below - score), 0.0, kGoodPointsMax);
+double Thresholds::PointsOf(const SiteScore& score) const {
+  double excess = score.is_covered ? score.total - spam_above : 0;
+  if (score.is_letter) {
+    excess = std::min(excess, std::min(score.total, score.of_body + kLetterHeaderMax) - letters_above);
+  }
+  return std::clamp(kSpamPointsPerScore * excess, 0.0, kSpamPointsMax) -
+         std::clamp(kGoodPointsPerScore * (good_below - score.total), 0.0, kGoodPointsMax);
 }
 
 SiteModel::SiteModel(const SiteLearner& learner, const EverydayFeatures& everyday) {
@@ -94,20 +127,21 @@ SiteModel::SiteModel(const SiteLearner& learner, const EverydayFeatures& everyda
   for (std::size_t at = 0; at < cells_.size(); ++at) {
     cells_[at] = SnapshotCell(weights, weights.At(at), everyday.ShareOf(at));
   }
+  TakeVocabulary(weights);
 }
 
-SiteModel::Score SiteModel::ScoreOf(const Features& features) const {
+SiteScore SiteModel::ScoreOf(const Features& features) const {
   SiteLearner::Sums sums;
   for (std::size_t group = 0; group < kGroups; ++group) {
     CellSum sum;
     for (const std::uint32_t hash : features.Of(group)) sum.Add(cells_[Weights::CellOf(hash)]);
     sums[group] = sum.Total();
   }
-  return ScoreOfSums(sums);
+  return ScoreOfSums(sums, features, Covers(features));
 }
 
-SiteModel::Score SiteModel::HeldOutScore(const SiteLearner::Example& example, const SiteLearner& learner,
-                                         const EverydayFeatures& everyday) {
+SiteScore SiteModel::HeldOutScore(const SiteLearner::Example& example, const SiteLearner& learner,
+                                  const EverydayFeatures& everyday) {
   SiteLearner::Sums sums;
   for (std::size_t group = 0; group < kGroups; ++group) {
     CellSum sum;
@@ -118,7 +152,21 @@ SiteModel::Score SiteModel::HeldOutScore(const SiteLearner::Example& example, co
     }
     sums[group] = sum.Total();
   }
-  return ScoreOfSums(sums);
+  const auto kind_of = [&](std::size_t at) {
+    return KindOfWord(learner.weights(), example.TakenOutOf(learner.weights().At(at), kLowerWords));
+  };
+  return ScoreOfSums(sums, example.features, HasSharedWords(example.features, kind_of));
+}
+
+void SiteModel::TakeVocabulary(const Weights& weights) {
+  vocabulary_.assign(Weights::kCells, kRareWord);
+  for (std::size_t at = 0; at < vocabulary_.size(); ++at) {
+    if (cells_[at] != 0) vocabulary_[at] = KindOfWord(weights, weights.At(at));
+  }
+}
+
+bool SiteModel::Covers(const Features& features) const {
+  return !has_vocabulary() || HasSharedWords(features, [this](std::size_t at) { return vocabulary_[at]; });
 }
 
 void SiteModel::Write(base::Encoder* out) const {
@@ -148,6 +196,24 @@ std::optional<SiteModel> SiteModel::Read(base::Decoder* in) {
   };
   if (!ReadCells<std::uint16_t>(in, model.cells_.size(), restore)) return std::nullopt;
   return model;
+}
+
+void SiteModel::WriteAppendix(base::Encoder* out) const {
+  out->U8(has_vocabulary() ? 1 : 0);
+  if (!has_vocabulary()) return;
+  out->U64(std::bit_cast<std::uint64_t>(thresholds.letters_above));
+  WriteCells(vocabulary_.size(), nullptr, [this](std::size_t at) { return vocabulary_[at]; }, out);
+}
+
+bool SiteModel::ReadAppendix(base::Decoder* in) {
+  if (in->U8() == 0) return in->ok();
+  thresholds.letters_above = std::bit_cast<double>(in->U64());
+  vocabulary_.assign(Weights::kCells, kRareWord);
+  const auto restore = [this](std::size_t at, std::uint8_t kind) {
+    vocabulary_[at] = kind;
+    return kind <= kLackingWord;
+  };
+  return std::isfinite(thresholds.letters_above) && ReadCells<std::uint8_t>(in, vocabulary_.size(), restore);
 }
 
 }  // namespace filter::learn

@@ -33,7 +33,8 @@ class Weights {
   Cell At(std::size_t cell) const { return cells_[cell]; }
   // Of a feature that was seen.
   float EmphasisOf(Cell cell) const;
-  // The share of the counted spam that had the feature.
+  // The shares of the counted good mail and spam that had the feature.
+  float ShareOfGood(Cell cell) const { return static_cast<float>(cell.good / (good_mails_ + 1)); }
   float ShareOfSpam(Cell cell) const { return static_cast<float>(cell.spam / (spam_mails_ + 1)); }
 
   struct Sum {

@@ -141,7 +141,9 @@ async::Task<void> ImplicitLabels::LearnOldestIfKept() {
     } else {
       ImplicitLesson lesson{ImplicitLesson::Source::kKept, std::string(kept.excerpt), std::move(kept.facts),
                             mail.account};
-      if (co_await Teach(std::move(lesson)) && world_.on_kept) world_.on_kept(*bytes);
+      const bool is_learned = co_await Teach(std::move(lesson));
+      if (is_learned && world_.on_kept) world_.on_kept(*bytes);
+      if (is_learned && kept.of_stranger) co_await world_.teacher->CountStranger(*kept.of_stranger, false);
     }
   }
   waiting_keys_.erase({mail.mailbox, mail.uid});

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "filter/copy_verdict.h"
 #include "filter/floor.h"
 #include "filter/learn/text/excerpt.h"
 #include "filter/reputation/known_senders.h"
@@ -23,7 +24,8 @@ constexpr std::string_view kDmarcPass = "dmarc_pass";
 // sees that when it judges. Nor does it see the floors, which come after it.
 void AddReasons(const std::vector<mail::Reason>& reasons, std::vector<std::string>* facts) {
   for (const mail::Reason& reason : reasons) {
-    const bool is_floor = reason.name == kFloorReason || reason.name == mail::kUnverifiedOwnDomainReason ||
+    const bool is_floor = reason.name == kFloorReason || reason.name == kEarnedThresholdReason ||
+                          reason.name == mail::kUnverifiedOwnDomainReason ||
                           reason.name == mail::kUncheckedSenderReason;
     if (!IsOfClassifier(reason.name) && !IsOfKnownSenders(reason.name) && !is_floor) facts->push_back(reason.name);
   }
@@ -38,6 +40,7 @@ KeptMail ReadKeptMail(std::string_view bytes) {
   if (const auto verdict = mail::ReadVerdict(mail::FindVerdict(ours))) {
     AddReasons(verdict->reasons, &kept.facts);
     kept.was_judged = true;
+    kept.of_stranger = AsStrangerVerdict(*verdict);
     kept.was_suspect = verdict->cls == mail::Class::kSuspect || verdict->cls == mail::Class::kHeld;
   }
   if (const auto results = mail::FindHeader(ours, "Authentication-Results")) {

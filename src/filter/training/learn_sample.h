@@ -2,20 +2,23 @@
 // came: to learn from it what will be judged by.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "filter/learn/earned_threshold.h"
 #include "filter/step.h"
 
 namespace filter {
 
 struct KeptMail {
-  std::string_view excerpt{};        // Of what its client sent: the bytes without our fields.
-  std::string_view text{};           // The head of that.
-  std::vector<std::string> facts{};  // What the steps found, by the fields that we put before it.
-  bool was_judged = false;           // It has a verdict of ours.
-  bool was_suspect = false;          // It was taken for spam.
+  std::string_view excerpt{};                           // Of what its client sent: the bytes without our fields.
+  std::string_view text{};                              // The head of that.
+  std::vector<std::string> facts{};                     // What the steps found, by the fields that we put before it.
+  bool was_judged = false;                              // It has a verdict of ours.
+  bool was_suspect = false;                             // It was taken for spam.
+  std::optional<learn::StrangerVerdict> of_stranger{};  // Empty: it has no verdict, or its sender was known.
 };
 
 // So much of a kept mail has our fields and the head of its excerpt.

@@ -45,6 +45,11 @@ void LogComparison(const learn::ProvenModels& proven) {
                  {"reference_in_junk", change(&learn::Errors::reference_in_junk, found.reference)}});
 }
 
+void LogEarnedThreshold(const learn::EarnedThreshold& earned) {
+  base::LogInfo("filter_threshold_changed",
+                {{"strangers_from", fmt::format("{:.1f}", earned.points().value_or(learn::EarnedThreshold::kUsual))}});
+}
+
 }  // namespace
 
 TeacherMetrics AddTeacherMetrics(base::MetricsRegistry* registry) {
@@ -87,15 +92,18 @@ async::Task<void> Trainer::Load() {
   const async::TaskLock::Held turn = co_await saving_.Take();
   world_.classifier->With([&kept](learn::Classifier& classifier) { std::swap(classifier, *kept); });
   unproven_ = 0;
-  is_proven_unsaved_ = false;
+  is_proven_unsaved_ = is_record_unsaved_ = false;
   // What an older version has learned goes through the proof once, before the first mail.
-  if (!proven && classifier().HasEnoughLabels()) base::Ignore(co_await Prove({}));
+  if (proven ? proven->NeedsNewProof() : classifier().HasEnoughLabels()) {
+    base::Ignore(co_await Prove(classifier().proven()));
+  }
 }
 
 void Trainer::Start() {
   tasks_.Spawn(LearnFromMailboxes());
   tasks_.Spawn(SaveNowAndThen());
   tasks_.Spawn(ProveNowAndThen());
+  tasks_.Spawn(PublishRaisedThresholds());
 }
 
 async::Task<void> Trainer::Stop() {
@@ -107,6 +115,7 @@ async::Task<void> Trainer::Stop() {
     const async::TaskLock::Held turn = co_await saving_.Take();
     base::Ignore(co_await Prove(classifier().proven()));
   }
+  if (is_record_unsaved_ && classifier().HasEnoughLabels()) NoteProvenUnsaved();
   if (!has_unsaved()) co_return;
   if (const auto saved = co_await Save(); !saved) {
     base::LogWarning("filter_learned_unsaved",
@@ -182,7 +191,21 @@ async::Task<learn::Lesson> Trainer::Learn(std::string bytes, Label label, std::s
   NoteLesson(world_.clock->SteadyNow());
   // A command runs the proof at its end, and no model of half its labels should take over before.
   if (account.empty()) last_unproven_ = world_.clock->SteadyNow() + pace_.quiet;
+  if (mail.of_stranger) co_await CountStranger(*mail.of_stranger, is_spam);
   co_return lesson;
+}
+
+async::Task<void> Trainer::CountStranger(learn::StrangerVerdict verdict, bool is_spam) {
+  while (is_being_read_) co_await changed_.Wait();
+  learn::ProvenModels proven = classifier().proven();
+  proven.earned.Count(verdict, is_spam);
+  const bool has_risen = proven.earned.points() != classifier().proven().earned.points();
+  world_.classifier->With([&proven](learn::Classifier& classifier) { classifier.Use(std::move(proven)); });
+  is_record_unsaved_ = true;
+  if (!has_risen) co_return;
+  LogEarnedThreshold(classifier().proven().earned);
+  is_threshold_unpublished_ = true;
+  NoteProvenUnsaved();
 }
 
 async::Task<bool> Trainer::LearnImplicit(ImplicitLesson lesson) {
@@ -224,6 +247,12 @@ void Trainer::NoteLesson(base::SteadyTime saved_from) {
   if (unproven_++ == 0) first_unproven_ = last_unproven_ = now;
   last_unproven_ = std::max(last_unproven_, now);
   NoteUnsaved(saved_from);
+}
+
+void Trainer::NoteProvenUnsaved() {
+  is_proven_unsaved_ = true;
+  is_record_unsaved_ = false;
+  NoteUnsaved(world_.clock->SteadyNow());
 }
 
 void Trainer::NoteUnsaved(base::SteadyTime counts_from) {
@@ -277,9 +306,11 @@ async::Task<base::Result<>> Trainer::SaveProven() {
   // The first proof is still to come. Whoever loads this has lost the held-out labels for it.
   if (proven.latest.outcome == learn::Outcome::kTooFewLabels && classifier().HasEnoughLabels())
     proven.latest = {.outcome = learn::Outcome::kTooFewHeldOut, .time = world_.clock->WallNow()};
+  const std::optional<double> threshold = proven.earned.points();
   ASSIGN_OR_CO_RETURN(const std::size_t bytes, co_await keeper_.PutProven(std::move(proven), classifier().seed()));
   Count(world_.metrics.saved_bytes, bytes);
-  is_proven_unsaved_ = false;
+  // A rescue may have ended the threshold during the write.
+  is_proven_unsaved_ = threshold != classifier().proven().earned.points();
   co_return base::Result<>();
 }
 
@@ -353,15 +384,15 @@ async::Task<base::Result<bool>> Trainer::Prove(learn::ProvenModels proven) {
   Count(world_.metrics.comparisons.at(static_cast<std::size_t>(after->latest.outcome)));
   LogComparison(*after);
   const learn::ProvenModels before = classifier().proven();
-  const bool has_changed = after->in_use != before.in_use || after->is_paused != before.is_paused;
+  const bool is_new_threshold = after->earned.points() != before.earned.points();
+  if (is_new_threshold) LogEarnedThreshold(after->earned);
+  const bool has_changed = after->in_use != before.in_use || after->previous != before.previous ||
+                           after->is_paused != before.is_paused || is_new_threshold;
   // So that the refusal is still known after a restart.
   const bool is_first_refusal = after->in_use == nullptr && after->latest.outcome == learn::Outcome::kWorse &&
                                 before.latest.outcome != learn::Outcome::kWorse;
   world_.classifier->With([&after](learn::Classifier& classifier) { classifier.Use(*std::move(after)); });
-  if (has_changed || is_first_refusal) {
-    is_proven_unsaved_ = true;
-    NoteUnsaved(world_.clock->SteadyNow());
-  }
+  if (has_changed || is_first_refusal || (is_record_unsaved_ && classifier().HasEnoughLabels())) NoteProvenUnsaved();
   co_return has_changed;
 }
 
@@ -371,6 +402,18 @@ async::Task<base::Result<>> Trainer::Publish() {
   ASSIGN_OR_CO_RETURN(std::string copy, co_await Copy());
   world_.on_model(std::move(copy));
   co_return base::Result<>();
+}
+
+async::Task<void> Trainer::PublishRaisedThresholds() {
+  for (;;) {
+    while (!std::exchange(is_threshold_unpublished_, false)) co_await changed_.Wait();
+    while (!co_await Publish()) {
+      async::Notifier never(world_.executor);
+      co_await never.WaitFor(kRetryAfter);
+    }
+    // SaveNowAndThen() retries a save that has failed, and logs why.
+    base::Ignore(co_await Save());
+  }
 }
 
 // ---- For other nodes ----
@@ -391,7 +434,7 @@ async::Task<base::Result<>> Trainer::Adopt(std::string copy) {
   world_.classifier->With([&read](learn::Classifier& classifier) { std::swap(classifier, *read); });
   lessons_saved_ = lessons_;
   unproven_ = 0;
-  is_proven_unsaved_ = false;
+  is_proven_unsaved_ = is_record_unsaved_ = false;
   co_return base::Result<>();
 }
 

@@ -66,10 +66,12 @@ class Trainer final : public Labels {
     std::function<async::Task<void>(const LabelledMails*, std::uint32_t uid, std::string bytes)> on_label{};
     // Hears each implicit lesson that was learned; `on_lesson` does not. May be empty.
     std::function<void(const ImplicitLesson&)> on_implicit{};
-    // Hears a Copy() whenever another model is in use, if `has_followers` says that somebody needs it. May be empty.
+    // Hears a Copy() whenever another model or threshold is in use, if `has_followers` says that somebody needs it.
+    // May be empty.
     std::function<void(std::string copy)> on_model{};
     std::function<bool()> has_followers{};
-    std::function<double()> junk_from = [] { return 6.0; };  // Points.
+    std::function<double()> junk_from = [] { return 6.0; };              // Points.
+    std::function<bool()> takes_earned_threshold = [] { return true; };  // As in Rules.
     TeacherMetrics metrics{};
   };
   struct Pace {
@@ -97,6 +99,9 @@ class Trainer final : public Labels {
   // Teaches the site's learner, and makes no report. False: the mail was learned lately, or people have labelled it or
   // reported mail like it.
   async::Task<bool> LearnImplicit(ImplicitLesson lesson);
+  // Adds a label to the record of the earned threshold. Learn() does that by itself. If the threshold rises, that is in
+  // force here when it returns, and a moment later at the other nodes and in the volume.
+  async::Task<void> CountStranger(learn::StrangerVerdict verdict, bool is_spam);
   // Errors: of the store.
   async::Task<base::Result<>> Save();
 
@@ -117,6 +122,8 @@ class Trainer final : public Labels {
   async::Task<void> Repeat(ImplicitLesson lesson);
 
   const learn::Classifier& classifier() const { return world_.classifier->ForTeacher(); }
+  double junk_from() const { return world_.junk_from(); }
+  bool takes_earned_threshold() const { return world_.takes_earned_threshold(); }
   std::size_t waiting() const { return mails_waiting_; }
 
  private:
@@ -131,9 +138,12 @@ class Trainer final : public Labels {
   void NoteUnsaved(base::SteadyTime counts_from);
   async::Task<base::Result<>> SaveProven();
   async::Task<base::Result<>> SaveLearned();
-  // With `saving_`: runs the proof on `proven`, and puts the result in force. True: the model or the pause has changed.
+  // With `saving_`: runs the proof on `proven`, and puts the result in force. True: the model, the pause or the earned
+  // threshold has changed.
   async::Task<base::Result<bool>> Prove(learn::ProvenModels proven);
   async::Task<base::Result<>> Publish();
+  async::Task<void> PublishRaisedThresholds();
+  void NoteProvenUnsaved();
   async::Task<void> ProveNowAndThen();
   base::SteadyTime ProofIsDue() const;
   async::Task<void> SaveNowAndThen();
@@ -153,6 +163,9 @@ class Trainer final : public Labels {
   base::SteadyTime first_unsaved_{};
   base::SteadyTime last_lesson_{};
   bool is_proven_unsaved_ = false;
+  // The record is stored with the models, which are large. So it waits for the next proof.
+  bool is_record_unsaved_ = false;
+  bool is_threshold_unpublished_ = false;
   std::uint64_t unproven_ = 0;  // Lessons since the last comparison.
   base::SteadyTime first_unproven_{};
   base::SteadyTime last_unproven_{};

@@ -8,6 +8,8 @@
 #include <gtest/gtest.h>
 
 #include "async/deadline.h"
+#include "filter/learn/packed_model.h"
+#include "filter/learn/testing.h"
 #include "filter/training/learn_sample.h"
 #include "mail/header/verdict_fields.h"
 #include "store/testing.h"
@@ -84,9 +86,12 @@ class School {
   }
   std::uint64_t spam() const { return spam_.value(); }
   std::uint64_t good() const { return good_.value(); }
+  // The copies for other nodes, since the last start.
+  const std::vector<std::string>& published() const { return published_; }
 
  private:
   void Open() {
+    published_.clear();
     classifier_ = std::make_unique<SharedClassifier>(learn::Classifier(1));
     teacher_ = std::make_unique<Trainer>(
         Trainer::World{
@@ -97,6 +102,8 @@ class School {
             .clock = &node_.clock(),
             .worker = &worker_,
             .classifier = classifier_.get(),
+            .on_model = [this](std::string copy) { published_.push_back(std::move(copy)); },
+            .has_followers = [] { return true; },
             .metrics = {.spam = &spam_, .good = &good_, .missed = &missed_, .saved_bytes = &saved_bytes_}},
         pace_);
     node_.Run(teacher_->Load());
@@ -111,6 +118,7 @@ class School {
   base::Counter missed_;
   base::Counter saved_bytes_;
   store::AccountId account_;
+  std::vector<std::string> published_;
   std::unique_ptr<SharedClassifier> classifier_;
   std::unique_ptr<Trainer> teacher_;
 };
@@ -254,6 +262,57 @@ TEST(Trainer, MakesAModelOfWhatAnOlderVersionHasStored) {
   school.node().Do(school.node().store().PutSiteValue("filter/learned", TrainedByOlderVersion().Write()));
   school.Restart();
   EXPECT_NE(school.classifier().proven().in_use, nullptr);
+}
+
+TEST(Trainer, ProvesAReleasedModelAgainBeforeTheFirstMail) {
+  learn::Classifier trained = TrainedByOlderVersion();
+  learn::ProveAndUse(&trained);
+  learn::PackedModel released = learn::Unpack(trained.proven().Write(trained.seed())).value();
+  released.appendix.clear();
+  School school;
+  school.node().Do(school.node().store().PutSiteValue("filter/learned", trained.Write()));
+  school.node().Do(school.node().store().PutSiteValue("filter/proven", learn::Pack(released)));
+  school.Restart();
+  ASSERT_NE(school.classifier().proven().in_use, nullptr);
+  EXPECT_FALSE(school.classifier().proven().NeedsNewProof());
+}
+
+// Returns the mail as it lies in a mailbox.
+std::string WithVerdict(const std::string& sent, double score, const std::string& reason = "no_date") {
+  const mail::Verdict verdict{
+      .score = score, .cls = score < 6 ? mail::Class::kNormal : mail::Class::kSuspect, .reasons = {{reason, 1, ""}}};
+  return mail::MakeVerdictFields(verdict, 6) +
+         "Received: from x.test (x.test [192.0.2.1]) by mx.example.test; now\r\n" + sent;
+}
+
+TEST(Trainer, KeepsAnEarnedThresholdUntilARescue) {
+  School school({.proof_after_many = 3600s});
+  const auto label = [&school](const std::string& kept, Label kind) {
+    school.node().Run(school.teacher().Learn(kept, kind, kAlice));
+  };
+  const auto earned = [&school] { return school.classifier().proven().earned; };
+  const auto letter = [](std::uint32_t number) {
+    return "Subject: boats\r\n\r\nWe sail from pier " + std::to_string(number);
+  };
+  for (int i = 0; i < 20; ++i) label(WithVerdict(Campaign(i), 5.5), Label::kSpam);
+  for (std::uint32_t i = 1; i < learn::EarnedThreshold::kGoodMin; ++i) label(WithVerdict(letter(i), 0), Label::kGood);
+  label(WithVerdict(letter(1000), 0, "correspondent"), Label::kGood);
+  ASSERT_TRUE(school.node().Run(school.teacher().ProveAndSave()).has_value());
+  EXPECT_EQ(earned().points(), std::nullopt) << "a known sender's mail is no evidence";
+  label(WithVerdict(letter(1001), 0), Label::kGood);
+  school.Restart();
+  ASSERT_TRUE(school.node().Run(school.teacher().ProveAndSave()).has_value());
+  school.Kill();
+  ASSERT_EQ(earned().points(), 5.5);
+
+  label(WithVerdict(letter(1002), 6, "earned_threshold"), Label::kGood);
+  EXPECT_EQ(earned().points(), std::nullopt);
+  for (int i = 0; i < 60'000 && school.published().empty(); ++i) school.node().Run(async::Sleep(1ms));
+  ASSERT_EQ(school.published().size(), 1u);
+  EXPECT_EQ(learn::Classifier::Read(school.published().back())->proven().earned.points(), std::nullopt);
+  ASSERT_TRUE(school.node().Run(school.teacher().Save()).has_value());
+  school.Kill();
+  EXPECT_EQ(earned().points(), std::nullopt);
 }
 
 TEST(Trainer, ACrashBeforeTheFirstProofPutsNoUntestedModelInUse) {

@@ -213,6 +213,7 @@ class Findings {
   void SawKey(const std::string& path, std::uint32_t line) {
     places_[path] = variable_.empty() ? Place{name_, line} : Place{variable_, 0};
   }
+  bool HasSeen(std::string_view path) const { return places_.contains(path); }
   // A problem with the key, or with one below it.
   void Add(std::string_view path, const base::Result<>& result) {
     if (result) return;
@@ -594,6 +595,11 @@ NodeConfig ReadConfig(std::string_view text, std::string_view name, std::span<co
     }
     config.spells_out_never = config.filter_after_commit == "never";
     if (config.filter_after_commit == "under_load") config.filter_after_commit = "never";
+    // Only here can an operator's threshold be told from a default of the same value.
+    if (findings.HasSeen("filter.suspect_at") && !findings.HasSeen("filter.earn_threshold") &&
+        config.filter_suspect_at == NodeConfig().filter_suspect_at) {
+      config.filter_earn_threshold = false;
+    }
     Check(config, findings);
     if (config.postmaster.empty()) config.postmaster = FirstAddressOf(config).value_or(std::string());
     CheckLmtp(config, findings);

@@ -147,6 +147,7 @@ struct NodeConfig {
 
   bool filter_enabled = true;
   std::uint64_t filter_suspect_at = 6;  // Points.
+  bool filter_earn_threshold = true;
   std::uint64_t filter_held_at = 20;
   std::chrono::seconds filter_dns_wait{5};
   bool filter_decode_pdfs = true;

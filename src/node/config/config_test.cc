@@ -177,6 +177,15 @@ TEST(Config, TakesANumberOfSessionThreadsOrNone) {
   EXPECT_EQ(ParseConfig("session_threads = 4", "test")->session_threads, "4");
 }
 
+TEST(Config, LetsNoEarnedThresholdReplaceAnOperatorsOwn) {
+  const auto earns = [](const std::string& keys) {
+    return ParseConfig("dev = true\n" + keys, "test").value().filter_earn_threshold;
+  };
+  EXPECT_TRUE(earns(""));
+  EXPECT_FALSE(earns("filter.suspect_at = 6"));
+  EXPECT_TRUE(earns("filter.suspect_at = 6\nfilter.earn_threshold = true"));
+}
+
 TEST(Config, IsDocumentedKeyByKey) {
   const std::string path = "docs/reference/configuration.md";
   const std::string page = ReadFile(path);

@@ -55,6 +55,11 @@ filter::guests::GuestRules GuestRulesOf(const NodeConfig& config) {
   return rules;
 }
 
+bool TakesEarnedThreshold(const NodeConfig& config) {
+  return config.filter_earn_threshold &&
+         static_cast<double>(config.filter_suspect_at) == filter::learn::EarnedThreshold::kUsual;
+}
+
 FilterKnowledge KnowledgeOf(const Node::Parts* parts) {
   return {.classifier = parts->classifier,
           .own_rules = parts->filter_rules,
@@ -86,6 +91,7 @@ ThreadFilters* AddJudges(Node::Parts* parts, async::Executor executor) {
 FilterKeys FilterKeysOf(const NodeConfig& config) {
   return {.is_on = config.filter_enabled,
           .suspect_at = config.filter_suspect_at,
+          .takes_earned_threshold = TakesEarnedThreshold(config),
           .held_at = config.filter_held_at,
           .dns_wait = config.filter_dns_wait,
           .judges_after_commit = config.filter_after_commit == "always",
@@ -108,7 +114,8 @@ filter::Rules FilterKeys::Rules(FilterKnowledge knowledge) const {
                       .judges_after_commit = judges_after_commit,
                       .enforces_dmarc = enforces_dmarc,
                       .decoders = std::move(knowledge.decoders),
-                      .decoding = decoding};
+                      .decoding = decoding,
+                      .takes_earned_threshold = takes_earned_threshold};
   if (!relays_in_front.empty()) {
     rules.is_in_front = [relays = routing::Networks::Of(relays_in_front)](const std::string& ip) {
       return relays.Contains(ip);
@@ -201,6 +208,7 @@ void MakeJudge(Node::Parts* parts) {
                              .on_model = std::bind_front(TellFrontsOfModel, parts),
                              .has_followers = std::bind_front(HasFronts, parts),
                              .junk_from = [parts] { return static_cast<double>(parts->config.filter_suspect_at); },
+                             .takes_earned_threshold = [parts] { return TakesEarnedThreshold(parts->config); },
                              .metrics = filter::AddTeacherMetrics(&parts->metrics)});
   filter::AddModelMetrics(parts->classifier.get(), &parts->metrics);
   MakeImplicitLabels(parts);

@@ -33,6 +33,7 @@ struct FilterKnowledge {
 struct FilterKeys {
   bool is_on = true;
   std::uint64_t suspect_at = 0;
+  bool takes_earned_threshold = true;
   std::uint64_t held_at = 0;
   std::chrono::seconds dns_wait{};
   bool judges_after_commit = false;

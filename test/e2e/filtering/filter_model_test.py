@@ -1,5 +1,6 @@
 """A newly trained model judges mail only if it is no worse than the one in use, and one command goes back."""
 
+import json
 import os
 import pathlib
 import shutil
@@ -7,12 +8,15 @@ import smtplib
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../bench/lib"))
 from console.console_case import ConsoleCase
-from filtering.model_training import BOATS, LOANS, SEMINARS, learn, mail_about, topics_in_junk, train_two_models, verdict_on
+from filtering.model_training import (BOATS, LOANS, SEMINARS, earn_threshold, learn, mail_about, topics_in_junk, train_two_models,
+                                      verdict_on)
 from fixtures.api_client import client_with_role
 from fixtures.cluster_case import PATIENCE, run_cluster_tests
-from fixtures.organisation import ALICE, OrganisationCase
+from fixtures.organisation import ALICE, BOB, OrganisationCase
 from fixtures.posthorn_node import await_log, wait_until
+from made_texts import FOLDER, Text, read_texts
 
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import ClusterNode, await_fronts, settle
@@ -22,6 +26,29 @@ class ModelTest(OrganisationCase):
     def setUp(self) -> None:
         super().setUp()
         self.start()
+
+    def restore_from_backup(self) -> None:
+        backups = os.path.join(self.folder, "backups")
+        self.posthorn("backup", backups)
+        self.node.kill()
+        for path in pathlib.Path(self.node.folder).iterdir():
+            if path.is_dir():
+                shutil.rmtree(path)
+            elif str(path) != self.node.config and path.suffix != ".log":
+                path.unlink()
+        self.posthorn("restore", "--allow-newer-mail", backups)
+        self.node.start()
+
+    def test_an_earned_threshold_is_in_backups_and_yields_to_the_operators_own(self) -> None:
+        self.assertIn("spam from 6.0 points: the site has earned no lower threshold", self.posthorn("filter", "model"))
+        earn_threshold(self.node)
+        self.restore_from_backup()
+        self.assertRegex(self.posthorn("filter", "model"), r"from 5\.0 points: the site has earned this(.*\n)+ +5\.0 +0 of 200 .* 30\n")
+        for keys, points in (("suspect_at = 6", 6), ("suspect_at = 7\nearn_threshold = true", 7)):
+            self.edit(self.node, "[public]", f"[filter]\n{keys}\n[public]")
+            self.posthorn("reload")
+            self.assertIn(f"spam from {points}.0 points, as the configuration says", self.posthorn("filter", "model"))
+            self.edit(self.node, f"[filter]\n{keys}\n", "")
 
     def test_a_model_takes_over_only_if_it_is_no_worse(self) -> None:
         self.assertIn("In use: the built-in model alone.", self.posthorn("filter", "model"))
@@ -50,6 +77,24 @@ class ModelTest(OrganisationCase):
         learn(self.node, "--ham", BOATS, range(100, 160))
         self.assertEqual(topics_in_junk(self.node), [SEMINARS])
 
+    def test_german_spam_does_not_count_against_german_letters_at_an_english_site(self) -> None:
+        def files(texts: list[Text]) -> list[str]:
+            return [self.file(f"{text.name}.eml", "From: pat@remote.test\nContent-Type: text/plain; charset=utf-8\n"
+                              f"Subject: {text.subject}\n\n" + "\n".join(text.lines)) for text in texts]
+
+        def scores(paths: list[str]) -> list[float]:
+            return [json.loads(line)["score"] for line in self.posthorn("filter", "check", "--json", *paths).splitlines()]
+
+        def made(language: str, is_spam: bool) -> list[Text]:
+            return [text for text in read_texts(FOLDER) if (text.language, text.is_spam) == (language, is_spam)]
+        letters = files([text for text in made("de", False) if text.kind in ("personal", "business")])
+        self.assertGreater(len(letters), 20)
+        untrained = scores(letters)
+        self.posthorn("filter", "learn", "--ham", *files(made("en", False)[::8]))
+        self.assertIn("has taken over", self.posthorn("filter", "learn", "--spam", *files(made("de", True) + made("en", True)[::8])))
+        # Scores, because the built-in model knows these letters, and keeps them far from Junk.
+        self.assertEqual([path for path, before, after in zip(letters, untrained, scores(letters), strict=True) if after > before], [])
+
     def test_a_refused_first_model_does_not_take_over_at_a_restart(self) -> None:
         learn(self.node, "--ham", BOATS, range(90))
         learn(self.node, "--ham", SEMINARS, range(10))  # More than are left out as doubtful.
@@ -68,16 +113,7 @@ class ModelTest(OrganisationCase):
         self.assertIn("In use: model 1 of", self.posthorn("filter", "rollback"))
         self.assertEqual(topics_in_junk(self.node), [SEMINARS])
         self.assertIn("filter.rollback", self.posthorn("audit"))
-        backups = os.path.join(self.folder, "backups")
-        self.posthorn("backup", backups)
-        self.node.kill()
-        for path in pathlib.Path(self.node.folder).iterdir():
-            if path.is_dir():
-                shutil.rmtree(path)
-            elif str(path) != self.node.config and path.suffix != ".log":
-                path.unlink()
-        self.posthorn("restore", "--allow-newer-mail", backups)
-        self.node.start()
+        self.restore_from_backup()
 
         for topic in (SEMINARS, LOANS):
             learn(self.node, "--spam", topic, range(30, 45))
@@ -122,6 +158,35 @@ class ModelInClusterTest(OrganisationCase):
         self.assertEqual(self.rows("filter", "model"), before)
         self.await_junk(fronts, [SEMINARS])
 
+    def test_all_nodes_use_an_earned_threshold_until_a_user_rescues_mail(self) -> None:
+        # The rule is set below, so that it leaves the mail just short of the usual threshold.
+        rules = self.file("rules", "")
+        self.start(more=f'[filter]\nrules = "{rules}"\nsteps_off = ["reverse_dns", "spf", "dkim", "dmarc"]\n')
+        earn_threshold(self.node)
+        letter = mail_about(LOANS, 9999).replace("\n", "\r\n")
+
+        def is_in_junk(node: ClusterNode, account: str) -> bool:
+            self.sent += 1
+            before = len(self.subjects(node, account, "Junk"))
+            with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
+                client.sendmail("office@remote.test", [account], letter.replace("<9999@", f"<{self.sent}@"))
+            self.await_queue(node, account)
+            return len(self.subjects(node, account, "Junk")) > before
+        self.sent = 0
+        self.file("rules", f"one 1 From: {LOANS}\nanother {4.5 - verdict_on(self.node, LOANS)['score']:.1f} From: {LOANS}\n")
+        self.posthorn("reload")
+        for node in self.nodes:
+            wait_until(lambda: is_in_junk(node, ALICE), f"the earned threshold at node {node.ip}", PATIENCE)
+        self.assertIn("earned_threshold", self.mails(ALICE, "Junk")[1]["X-Posthorn-Verdict"])
+
+        with self.imap(ALICE) as client:
+            client.select("Junk")
+            client.uid("MOVE", "1", "INBOX")
+        wait_until(lambda: self.rows("filter", "model")[0]["strangers"]["source"] == "usual", "the end of the threshold", PATIENCE)
+        # Alice's own label would let her copy pass anyway.
+        for node in self.nodes:
+            wait_until(lambda: not is_in_junk(node, BOB), f"the usual threshold at node {node.ip}", PATIENCE)
+
 
 class ModelInConsoleTest(ConsoleCase):
     def test_the_console_shows_the_error_rates_and_rolls_back(self) -> None:
@@ -131,6 +196,7 @@ class ModelInConsoleTest(ConsoleCase):
         self.log_in(ALICE)
         self.see("Model 2")
         self.see("(0 of 30)")
+        self.see("Mail from strangers is spam from 6 points")
         self.judge_sizes("filter-model")
         self.do_dialog("Roll back", {}, submit="Roll back")
         self.see("No new model takes over")

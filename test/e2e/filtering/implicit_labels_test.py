@@ -14,6 +14,7 @@ import urllib.request
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from filtering.filter_learning_test import User, learned, letter, parcel
 from filtering.filter_test import ALICE, mails, send
+from filtering.model_training import everyday_words
 from fixtures.posthorn_node import Node, wait_until
 
 BOB = "bob@example.test"
@@ -39,7 +40,7 @@ def verdict(node, text):
 
 def note(topic, number, words):
     """Mails of one topic share their vocabulary, but no two are copies of each other."""
-    chosen = [words[(number * 7 + step * (number + 1)) % len(words)] for step in range(9)]
+    chosen = [words[(number * 7 + step * (number + 1)) % len(words)] for step in range(9)] + everyday_words(f"{topic}{number}", 20)
     return (f"From: {topic}{number}@{topic}.test\r\nTo: {ALICE}\r\nDate: Thu, 24 Dec 2026 06:00:00 +0000\r\n"
             f"Message-ID: <{number}@{topic}.test>\r\nSubject: {chosen[0]} {number}\r\n\r\n{' '.join(chosen)}\r\n")
 

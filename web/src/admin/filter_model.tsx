@@ -1,6 +1,6 @@
-// The model that the site's training adds to the filter, its error rates, and the way back.
+// The model that the site's training adds to the filter, its error rates, its rollback and the earned threshold.
 import { api } from "../core/api";
-import type { FilterModel, ModelComparison, ModelErrors, SiteModel } from "../core/api_types";
+import type { FilterModel, ModelComparison, ModelErrors, SiteModel, StrangerThreshold } from "../core/api_types";
 import { formatNumber, formatShare, formatTime } from "../core/format";
 import { useGet } from "../core/loading";
 import { t, word } from "../core/texts";
@@ -47,6 +47,27 @@ function ErrorRates({ comparison, tookOver }: { comparison: ModelComparison; too
   );
 }
 
+function ThresholdForStrangers({ threshold }: { threshold: StrangerThreshold }) {
+  return (
+    <>
+      <p>
+        {t("model.strangers", { points: formatNumber(threshold.points) })} {word("model.source", threshold.source)}
+      </p>
+      {threshold.source !== "configured" && threshold.good > 0 && (
+        <Table
+          rows={threshold.evidence}
+          empty=""
+          columns={[
+            [t("model.threshold"), (row) => formatNumber(row.points)],
+            [t("model.good_in_junk"), (row) => errorRate(row.good_in_junk, threshold.good), "number"],
+            [t("model.spam_gained"), (row) => formatNumber(row.spam_gained), "number"],
+          ]}
+        />
+      )}
+    </>
+  );
+}
+
 function ModelActions({ model }: { model: FilterModel }) {
   const promote = async () => word("model.outcome", (await api.post("/filter/model/promote")).outcome);
   const rollBack = () =>
@@ -78,6 +99,7 @@ export function FilterModelCard() {
             ]}
           />
           {model.comparison && <ErrorRates comparison={model.comparison} tookOver={model.outcome === "took_over"} />}
+          {model.strangers && <ThresholdForStrangers threshold={model.strangers} />}
         </Card>
       )}
     </Loaded>

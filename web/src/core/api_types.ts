@@ -709,6 +709,7 @@ export interface FilterModel {
   paused: boolean;
   outcome: "too_few_labels" | "too_few_held_out" | "nothing_new" | "worse" | "paused" | "took_over";
   comparison?: ModelComparison;
+  strangers?: StrangerThreshold;
 }
 
 export interface Flood {
@@ -2260,6 +2261,13 @@ export interface Storage {
   warnings?: string[];
 }
 
+export interface StrangerThreshold {
+  points: number;
+  source: "usual" | "earned" | "configured";
+  good: number;
+  evidence: ThresholdEvidence[];
+}
+
 export interface Team {
   address: string;
   mails: number;
@@ -2270,6 +2278,12 @@ export interface Team {
 export interface Teams {
   teams: Team[];
   next?: string;
+}
+
+export interface ThresholdEvidence {
+  points: number;
+  good_in_junk: number;
+  spam_gained: number;
 }
 
 export interface TlsResult {

@@ -71,13 +71,36 @@ std::string DescribeModelsInUse(const json::object& model) {
   return text;
 }
 
+std::string ThresholdPoints(const json::object& of) {
+  return fmt::format("{:.1f}", of.at("points").to_number<double>());
+}
+
+std::string DescribeStrangerThreshold(const json::object& threshold) {
+  const std::string source = TextOf(threshold, "source");
+  const std::string text = fmt::format("Mail from strangers is spam from {} points", ThresholdPoints(threshold));
+  if (source == "configured") return text + ", as the configuration says.";
+  constexpr auto kRight = TextTable::Align::kRight;
+  TextTable table({{"THRESHOLD", kRight}, {"GOOD MAIL IN JUNK", kRight}, {"MORE SPAM CAUGHT", kRight}});
+  for (const json::value& value : threshold.at("evidence").as_array()) {
+    const json::object& row = value.as_object();
+    table.AddRow({ThresholdPoints(row), ErrorRate(NumberOf(row, "good_in_junk"), NumberOf(threshold, "good")),
+                  std::to_string(NumberOf(row, "spam_gained"))});
+  }
+  std::string rows = table.ToString();
+  rows.pop_back();
+  return fmt::format("{}: the site has earned {} lower threshold. By its users' labels:\n{}", text,
+                     source == "earned" ? "this" : "no", rows);
+}
+
 std::string DescribeFilterModel(const json::object& model) {
   std::string text = fmt::format("{}\nLearned so far: {} spam and {} good mails.\n\n", DescribeModelsInUse(model),
                                  NumberOf(model, "spam"), NumberOf(model, "good"));
   if (model.contains("comparison")) {
     text += fmt::format("Latest test, {}:\n", LocalTimeOf(ObjectOf(model, "comparison"), "time", "%F %R"));
   }
-  return text + DescribeComparison(model);
+  text += DescribeComparison(model);
+  if (model.contains("strangers")) text += "\n\n" + DescribeStrangerThreshold(ObjectOf(model, "strangers"));
+  return text;
 }
 
 }  // namespace

@@ -125,6 +125,10 @@ std::vector<ConfigKey> FilterTableKeys() {
        kReload},
       {"filter.suspect_at", &C::filter_suspect_at,
        "Spam threshold: a message with at least this score is delivered to Junk.", kReload},
+      {"filter.earn_threshold", &C::filter_earn_threshold,
+       "Lets the site earn a lower spam threshold for strangers from its users' labels. It applies only while "
+       "`filter.suspect_at` is 6, and is off by default if the configuration has that key.",
+       kReload},
       {"filter.held_at", &C::filter_held_at,
        "Quarantine threshold: a message with at least this score is held in the queue. An administrator can release or "
        "remove it, and its recipient can release it from the digest.",
