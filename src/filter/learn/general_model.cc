@@ -92,6 +92,8 @@ double GeneralModel::Term::ScoreOfText(const GeneralFeatures& features) const {
   const int of_subject = SumOf(words.first(features.subject_end));
   std::optional<WeightTotal> worst;
   for (std::size_t first = 0; first < totals.size(); ++first) {
+    // A passage would be worse without a harmless first step.
+    if (first > 0 && first + 1 < totals.size() && totals[first + 1].sum <= totals[first].sum) continue;
     for (std::size_t end = first + 1; end < std::min(totals.size(), first + kPassageStepsMax + 1); ++end) {
       const WeightTotal passage{of_subject + totals[end].sum - totals[first].sum,
                                 features.subject_end + totals[end].count - totals[first].count};

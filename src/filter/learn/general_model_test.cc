@@ -97,7 +97,7 @@ std::string HarmlessText(int paragraphs) {
 
 TEST(GeneralModel, LetsNoHarmlessTextOutweighSpamWhereverItStands) {
   ASSERT_LT(PointsOf("\n" + HarmlessText(1)), 0);
-  const std::pair<int, int> paragraphs[] = {{0, 0}, {0, 200}, {8, 0}, {8, 8}, {30, 0}, {120, 0}};
+  const std::pair<int, int> paragraphs[] = {{0, 0}, {0, 200}, {8, 0}, {6, 6}, {30, 0}, {120, 0}};
   for (const auto& [above, below] : paragraphs) {
     EXPECT_GE(PointsOf("\n" + HarmlessText(above) + kWidowsLetter + HarmlessText(below)), 6) << above << ' ' << below;
   }

@@ -17,7 +17,7 @@ namespace {
 constexpr std::size_t kLittleTextBytes = 200;
 constexpr std::size_t kHiddenLettersMin = 300;
 constexpr std::size_t kScannedBytesMax = 4096;
-constexpr std::size_t kFoldedBytesMax = 12u << 10;
+constexpr std::size_t kSearchedBytesMax = 8u << 10;
 constexpr std::size_t kDisguisedWordsMin = 4;
 constexpr std::size_t kCapitalsMin = 10;
 constexpr std::size_t kLocalPartBytesMin = 5;
@@ -37,7 +37,7 @@ void AddTextSignals(InspectedMail* mail) {
   // A bounce repeats the subject and the addresses of another message.
   if (mail->is_report) return;
   CheckSubject(mail);
-  const std::string text = mail::FoldLetters(mail->content.own_text().substr(0, kFoldedBytesMax));
+  const std::string_view text = mail->content.own_text().substr(0, kSearchedBytesMax);
   CheckMillions(text, mail);
   CheckContact(text, mail);
 }
@@ -129,7 +129,7 @@ bool IsSumOfMillions(std::string_view text, std::size_t at) {
   while (is_of_number(begin - 1) && at - begin < kNumberBytesMax) --begin;
   while (is_of_number(end) && end - at < kNumberBytesMax) ++end;
   begin -= std::min(begin, kCurrencyBytes);
-  const std::string around = mail::LowerAscii(text.substr(begin, end + kCurrencyBytes - begin));
+  const std::string around = FoldName(text.substr(begin, end + kCurrencyBytes - begin));
   constexpr std::array<std::string_view, 8> kCurrencies = {"$", "€", "£", "usd", "eur", "gbp", "dollar", "united"};
   return std::ranges::any_of(kCurrencies, [&around](std::string_view currency) { return around.contains(currency); });
 }

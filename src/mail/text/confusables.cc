@@ -166,6 +166,15 @@ unsigned TakeKindsOfWord(std::string_view text, std::size_t* at) {
   return kinds;
 }
 
+// ASCII, kana, most ideographs and Hangul syllables are passed over, sixteen bytes at a time.
+__m128i MayBeginFoldedCharacter(__m128i bytes, __m128i next) {
+  const auto is_within = [](__m128i these, char least, char most) {
+    return IsAtLeast(these, least) & IsAtMost(these, most);
+  };
+  const __m128i is_kana = IsAnyOf<'\xe3'>(bytes) & is_within(next, '\x81', '\x83');
+  return IsAtLeast(bytes, '\xc2') & ~(is_kana | is_within(bytes, '\xe4', '\xe9') | is_within(bytes, '\xeb', '\xed'));
+}
+
 // `kinds_to_replace` is given the kinds in a word that is not all ASCII.
 std::string ReplaceInWords(std::string_view text, auto kinds_to_replace) {
   std::string out;
@@ -173,7 +182,7 @@ std::string ReplaceInWords(std::string_view text, auto kinds_to_replace) {
   std::size_t copied = 0;
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t searched = at;
-    if (!IsHighByte(text[at])) at += FindFirst(text.substr(at), [](__m128i bytes, __m128i) { return bytes; });
+    at += FindFirst(text.substr(at), MayBeginFoldedCharacter);
     if (at == text.size()) break;
     while (at > searched && IsAsciiAlpha(text[at - 1])) --at;
     const std::size_t begin = at;

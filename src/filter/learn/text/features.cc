@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t kFieldWordsMax = 60;
 constexpr std::size_t kTextWordsMax = 600;
-constexpr std::size_t kWordedTextBytesMax = 16u << 10;
+constexpr std::size_t kWordedTextBytesMax = 12u << 10;
 constexpr std::size_t kHiddenWordsMax = 100;
 constexpr std::size_t kLinkWordsMax = 200;
 constexpr std::size_t kLinkBytesMax = 256;

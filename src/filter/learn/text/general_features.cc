@@ -10,8 +10,10 @@
 #include <unicode/uchar.h>
 #include <unicode/utf8.h>
 
+#include "base/text.h"
 #include "filter/learn/hash.h"
 #include "filter/learn/text/foreign_verdicts.h"
+#include "filter/learn/text/words.h"
 #include "mail/ascii.h"
 #include "mail/text/confusables.h"
 #include "mail/text/text.h"
@@ -19,9 +21,8 @@
 namespace filter::learn {
 namespace {
 
-constexpr std::size_t kGeneralWordsMax = 900;
-constexpr std::size_t kGeneralEndBytes = 2u << 10;  // Read behind those words, of a longer text.
-constexpr std::size_t kGeneralEndWordsMax = 400;
+constexpr std::size_t kGeneralWordsMax = 600;
+constexpr std::size_t kGeneralEndBytes = 1500;  // Read behind those words, of a longer text.
 constexpr std::size_t kGeneralSubjectWordsMax = 40;
 constexpr std::size_t kGeneralTextBytesMax = 32u << 10;
 constexpr std::size_t kUsualGeneralFeatures = 2000;
@@ -41,6 +42,7 @@ enum class Letter : std::uint8_t { kNone, kSpaced, kUnspaced };
 
 Letter KindOfLetter(UChar32 c) {
   if (c < 0x80) return c >= 0 && mail::IsAsciiAlpha(static_cast<char>(c)) ? Letter::kSpaced : Letter::kNone;
+  if (c >= 0x4e00 && c < 0xa000) return Letter::kUnspaced;
   if ((U_GET_GC_MASK(c) & (U_GC_L_MASK | U_GC_M_MASK)) == 0) return Letter::kNone;
   const bool is_unspaced = (c >= 0xe00 && c < 0x10a0) || (c >= 0x1780 && c < 0x1800) ||  // Thai to Myanmar; Khmer.
                            (c >= 0x3000 && c < 0xa000);                                  // Kana and Han.
@@ -56,8 +58,12 @@ class WordCollector {
   GeneralFeatures Take() { return std::move(found_); }
 
  private:
-  // Returns the text behind the last word that was added.
-  std::string_view AddWords(std::string_view folded, std::uint64_t place, std::size_t words_max);
+  // Returns how many bytes it has read.
+  std::size_t AddWords(std::string_view text, std::uint64_t place, std::size_t words_max);
+  void FollowQuotation(std::string_view line);
+  // False: the chunk is not one word of ASCII, and nothing was added.
+  bool AddPlainWord(std::string_view chunk);
+  void AddFolded(std::string_view chunk);
   void CountWord();
   void EndStep();
   void AddChunk(std::string_view chunk);
@@ -71,7 +77,6 @@ class WordCollector {
   std::size_t words_in_step_ = 0;
   std::size_t words_of_text_ = 0;
   bool is_in_text_ = false;
-  bool begins_line_ = false;
   bool is_quoted_ = false;
   std::uint64_t place_ = 0;
   std::size_t words_left_ = 0;
@@ -135,40 +140,69 @@ bool IsNoWord(std::string_view chunk) {
 }
 
 void WordCollector::AddSubject(std::string_view subject) {
-  const std::string folded = mail::FoldLetters(WithoutSpamTag(subject).substr(0, kGeneralTextBytesMax));
-  AddWords(folded, kWordOfSubject, kGeneralSubjectWordsMax);
-  AddWords(folded, kWordOfText, kGeneralSubjectWordsMax);
+  AddWords(WithoutSpamTag(subject), kWordOfSubject, kGeneralSubjectWordsMax);
+  AddWords(WithoutSpamTag(subject), kWordOfText, kGeneralSubjectWordsMax);
   found_.subject_end = found_.lead_end = static_cast<std::uint32_t>(found_.words.size());
   is_in_text_ = true;
 }
 
 void WordCollector::AddText(std::string_view text) {
-  const std::string folded = mail::FoldLetters(text.substr(0, kGeneralTextBytesMax));
-  begins_line_ = true;
-  const std::string_view rest = AddWords(folded, kWordOfText, kGeneralWordsMax);
-  const auto end_of = [](std::string_view all) {
-    return all.substr(all.size() - std::min(all.size(), kGeneralEndBytes));
-  };
-  AddWords(text.size() > kGeneralTextBytesMax ? mail::FoldLetters(end_of(text)) : end_of(rest), kWordOfText,
-           kGeneralEndWordsMax);
+  if (is_reply_) FollowQuotation(text);
+  const std::size_t read = AddWords(text, kWordOfText, kGeneralWordsMax);
+  AddWords(text.substr(std::max(read, text.size() - std::min(text.size(), kGeneralEndBytes))), kWordOfText,
+           kGeneralEndBytes);
   EndStep();
 }
 
-std::string_view WordCollector::AddWords(std::string_view folded, std::uint64_t place, std::size_t words_max) {
+std::size_t WordCollector::AddWords(std::string_view text, std::uint64_t place, std::size_t words_max) {
+  static constexpr ByteSet kVisible([](char c) { return c > ' '; });
   place_ = place;
   words_left_ = words_max;
   word_before_ = 0;
-  while (!folded.empty() && words_left_ > 0) {
-    if (begins_line_ && is_in_text_ && is_reply_ && folded.starts_with('>') != is_quoted_) {
-      EndStep();
-      is_quoted_ = !is_quoted_;
-    }
-    const std::string_view chunk(folded.begin(), std::ranges::find_if(folded, mail::IsSpace));
-    if (!IsNoWord(chunk)) AddChunk(chunk);
-    begins_line_ = folded.substr(chunk.size()).starts_with('\n');
-    folded.remove_prefix(std::min(chunk.size() + 1, folded.size()));
+  const bool may_quote = is_reply_ && is_in_text_;
+  std::size_t read = 0;
+  ForEachRun(text.substr(0, kGeneralTextBytesMax), kVisible, [&](std::string_view chunk) {
+    const auto begin = static_cast<std::size_t>(chunk.data() - text.data());
+    if (may_quote && text.substr(read, begin - read).contains('\n')) FollowQuotation(chunk);
+    read = begin + chunk.size();
+    if (!AddPlainWord(chunk)) AddFolded(chunk);
+    return words_left_ > 0;
+  });
+  return read;
+}
+
+void WordCollector::FollowQuotation(std::string_view line) {
+  if (line.starts_with('>') == is_quoted_) return;
+  EndStep();
+  is_quoted_ = !is_quoted_;
+}
+
+// Does what AddFolded() does, for most chunks and several times as fast.
+bool WordCollector::AddPlainWord(std::string_view chunk) {
+  if (chunk.back() == ',' || chunk.back() == '.') chunk.remove_suffix(1);
+  if (chunk.size() > kLettersMax) return false;
+  std::uint64_t word = place_;
+  bool has_only_letters = true;
+  for (std::size_t at = 0; at < chunk.size(); ++at) {
+    const auto small = static_cast<std::uint8_t>(chunk[at] | 0x20);
+    has_only_letters &= static_cast<std::uint8_t>(small - 'a') < 26;
+    spelling_[at] = small;
+    word = Mix(word ^ small, 0xe7037ed1a0b428dbu);
   }
-  return folded;
+  if (!has_only_letters) return false;
+  word_ = word;
+  letters_ = chunk.size();
+  EndWord();
+  return true;
+}
+
+// Folding turns other blanks into spaces.
+void WordCollector::AddFolded(std::string_view chunk) {
+  std::string folded;
+  if (!mail::IsAscii(chunk)) chunk = folded = mail::FoldLetters(chunk);
+  for (std::string_view rest = chunk; !rest.empty() && words_left_ > 0;) {
+    if (const std::string_view piece = base::TakeUntil(&rest, ' '); !IsNoWord(piece)) AddChunk(piece);
+  }
 }
 
 void WordCollector::AddChunk(std::string_view chunk) {

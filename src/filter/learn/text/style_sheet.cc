@@ -90,11 +90,14 @@ void StyledHtmlReader::Finish() {
 mail::HtmlContent StyledHtmlReader::OnStartTag(const mail::HtmlStartTag& tag) {
   is_in_sheet_ = tag.name == "style";
   is_sheet_conditional_ = is_in_sheet_ && (!nesting_.ShowsText() || std::ranges::any_of(tag.attributes, LimitsSheet));
-  if (hiding_ways_ == 0) return nesting_.OnStartTag(tag);
-  const Effect effect = EffectOn(tag);
-  const std::string style = DeclarationsOf(effect.hides, effect.shows & hiding_ways_);
+  if (hiding_.empty()) return nesting_.OnStartTag(tag);
+  const unsigned hides = WaysOf(hiding_, tag, false);
+  // A descendant can undo all ways but removal.
+  const unsigned open_ways = hides | (applied_ways_ & ~unsigned{kByRemoval});
+  const unsigned shows = open_ways == 0 ? 0 : WaysOf(showing_, tag, true) & open_ways;
+  const std::string style = DeclarationsOf(hides, shows);
   if (style.empty()) return nesting_.OnStartTag(tag);
-  applied_ways_ |= effect.hides & ~effect.shows;
+  applied_ways_ |= hides & ~shows;
   std::vector<mail::HtmlAttribute> attributes{{.name = "style", .value = style}};
   attributes.insert(attributes.end(), tag.attributes.begin(), tag.attributes.end());
   return nesting_.OnStartTag({.name = tag.name, .attributes = attributes, .closes_itself = tag.closes_itself});
@@ -112,7 +115,7 @@ void StyledHtmlReader::EndSheet() {
   if (sheet_bytes_ <= kSheetsBytesMax) return;
   // What was not read may show anything.
   has_hidden_too_much_ = has_hidden_too_much_ || applied_ways_ != 0;
-  hiding_ways_ = 0;
+  hiding_.clear();
 }
 
 void StyledHtmlReader::OnCharacters(std::string_view text) {
@@ -147,20 +150,17 @@ void StyledHtmlReader::AddRule(std::string_view selectors, std::string_view bloc
   while ((hides | shows) != 0 && !selectors.empty()) {
     const std::string_view selector = mail::Trim(base::TakeUntil(&selectors, ','));
     if (selector.empty() || selector.starts_with('@')) continue;
-    if (shows != 0) effects_[mail::LowerAscii(LooseSelectorOf(selector))].shows |= shows;
-    if (hides == 0 || !IsSimpleSelector(selector)) continue;
-    effects_[std::string(selector)].hides |= hides;
-    hiding_ways_ |= hides;
+    if (shows != 0) showing_[mail::LowerAscii(LooseSelectorOf(selector))] |= shows;
+    if (hides != 0 && IsSimpleSelector(selector)) hiding_[std::string(selector)] |= hides;
   }
 }
 
-StyledHtmlReader::Effect StyledHtmlReader::EffectOn(const mail::HtmlStartTag& tag) const {
-  const auto effect_of = [this](std::string_view selector) {
-    const auto found = effects_.find(selector);
-    return found == effects_.end() ? Effect() : found->second;
+unsigned StyledHtmlReader::WaysOf(const Rules& rules, const mail::HtmlStartTag& tag, bool in_lower_case) {
+  const auto ways_of = [&rules](std::string_view selector) {
+    const auto found = rules.find(selector);
+    return found == rules.end() ? 0 : found->second;
   };
-  Effect all = effect_of(tag.name);
-  all.shows |= effect_of({}).shows;
+  unsigned ways = ways_of({}) | ways_of(tag.name);
   for (const mail::HtmlAttribute& attribute : tag.attributes) {
     if (attribute.name != "class" && attribute.name != "id") continue;
     for (std::string_view names = attribute.value; !names.empty();) {
@@ -168,12 +168,11 @@ StyledHtmlReader::Effect StyledHtmlReader::EffectOn(const mail::HtmlStartTag& ta
       names.remove_prefix(std::min(name.size() + 1, names.size()));
       std::string selector(tag.name);
       (selector += attribute.name == "id" ? '#' : '.') += name;
-      const std::string_view without_tag = std::string_view(selector).substr(tag.name.size());
-      all.hides |= effect_of(selector).hides | effect_of(without_tag).hides;
-      all.shows |= effect_of(mail::LowerAscii(without_tag)).shows;
+      if (in_lower_case) selector = mail::LowerAscii(selector);
+      ways |= ways_of(selector) | ways_of(std::string_view(selector).substr(tag.name.size()));
     }
   }
-  return all;
+  return ways;
 }
 
 }  // namespace filter::learn

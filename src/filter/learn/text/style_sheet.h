@@ -31,11 +31,8 @@ class StyledHtmlReader final : private mail::HtmlTokenSink {
   bool has_hidden_too_much() const { return has_hidden_too_much_; }
 
  private:
-  // Sets of the ways to hide text.
-  struct Effect {
-    unsigned hides = 0;
-    unsigned shows = 0;
-  };
+  // By selector, a set of the ways to hide text.
+  using Rules = std::map<std::string, unsigned, std::less<>>;
 
   mail::HtmlContent OnStartTag(const mail::HtmlStartTag& tag) override;
   void OnEndTag(std::string_view name) override;
@@ -45,13 +42,13 @@ class StyledHtmlReader final : private mail::HtmlTokenSink {
   void EndSheet();
   void AddSheet(std::string_view sheet);
   void AddRule(std::string_view selectors, std::string_view block, bool is_conditional);
-  Effect EffectOn(const mail::HtmlStartTag& tag) const;
+  static unsigned WaysOf(const Rules& rules, const mail::HtmlStartTag& tag, bool in_lower_case);
 
   mail::HtmlNesting nesting_;
   mail::HtmlTokenizer tokenizer_;
-  std::map<std::string, Effect, std::less<>> effects_;  // By selector.
-  unsigned hiding_ways_ = 0;                            // Those that any rule uses.
-  unsigned applied_ways_ = 0;                           // Those that have hidden an element.
+  Rules hiding_;
+  Rules showing_;              // In lower case. The empty selector matches all elements.
+  unsigned applied_ways_ = 0;  // Those that have hidden an element.
   bool has_hidden_too_much_ = false;
   bool is_in_sheet_ = false;
   bool is_sheet_conditional_ = false;
