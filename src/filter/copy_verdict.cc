@@ -19,6 +19,8 @@ namespace filter {
 namespace {
 
 constexpr double kContentPointsMin = 0.5;
+// An enquiry through the site's contact form reads like a sales letter, so its wording alone stays below Junk.
+constexpr double kOwnDomainWordingPointsMax = 5;
 
 double ToTenths(double points) {
   return std::round(points * 10) / 10 + 0.0;  // Not -0.
@@ -26,6 +28,14 @@ double ToTenths(double points) {
 
 bool IsTrusted(const Evidence& evidence, const Knowledge& knowledge) {
   return evidence.is_of_user || knowledge.sender.is_trusted;
+}
+
+// Whether the author's domain is verified, and is that of the reader.
+bool IsOfOwnDomain(const Evidence& evidence, const Knowledge& knowledge) {
+  const Identity& author = evidence.sender.senders.front();
+  if (!author.is_proven || knowledge.account.empty()) return false;
+  const std::string owner = mail::RegistrableDomain(author.domain());
+  return !owner.empty() && owner == mail::RegistrableDomain(mail::DomainOf(knowledge.account));
 }
 
 bool IsExemptFromCampaigns(const Evidence& evidence, const Knowledge& knowledge) {
@@ -39,6 +49,8 @@ void AddContentReasons(const Evidence& evidence, const Knowledge& knowledge, std
   double points = IsTrusted(evidence, knowledge) ? opinion.points_if_trusted : opinion.points;
   // What people have said of such mail goes before what it looks like.
   if (points < 0) points *= 1 - reported;
+  if (points > kOwnDomainWordingPointsMax && !opinion.is_by_site && IsOfOwnDomain(evidence, knowledge))
+    points = kOwnDomainWordingPointsMax;
   if (std::abs(points) < kContentPointsMin) return;
   if (points < 0 && !opinion.is_by_site && evidence.is_marked_by_operator) return;
   reasons->push_back(
@@ -47,15 +59,12 @@ void AddContentReasons(const Evidence& evidence, const Knowledge& knowledge, std
        .detail = opinion.is_by_site ? "by this site's training" : "by its words, with the built-in model"});
 }
 
-// The contact form of the reader's own domain passes on its visitor's address.
-void WithdrawFreemailSignals(const Identity& author, std::string_view account, std::vector<mail::Reason>* reasons) {
-  const auto is_about_freemail = [](const mail::Reason& reason) {
-    return reason.name == "reply_to_freemail" || reason.name == "contact_freemail";
-  };
-  if (!author.is_proven || account.empty() || std::ranges::none_of(*reasons, is_about_freemail)) return;
-  const std::string owner = mail::RegistrableDomain(author.domain());
-  if (!owner.empty() && owner == mail::RegistrableDomain(mail::DomainOf(account)))
-    std::erase_if(*reasons, is_about_freemail);
+// The contact form of the reader's own domain passes on its visitor's name and address.
+void WithdrawThirdPartySignals(std::vector<mail::Reason>* reasons) {
+  std::erase_if(*reasons, [](const mail::Reason& reason) {
+    const signals::Signal* const signal = signals::SignalNamed(reason.name);
+    return signal != nullptr && signal->cause == signals::Cause::kThirdParty;
+  });
 }
 
 mail::Verdict Score(const Evidence& evidence, const Knowledge& knowledge, double suspect_from) {
@@ -68,7 +77,7 @@ mail::Verdict Score(const Evidence& evidence, const Knowledge& knowledge, double
   if (evidence.is_for_spam_trap)
     reasons.push_back(ReasonOfSpamTrap(IsTrusted(evidence, knowledge), evidence.has_null_sender));
   if (knowledge.sender.listed == Listed::kBad) signals::WithdrawCreditOfBadSender(true, &reasons);
-  WithdrawFreemailSignals(evidence.sender.senders.front(), knowledge.account, &reasons);
+  if (IsOfOwnDomain(evidence, knowledge)) WithdrawThirdPartySignals(&reasons);
   reasons.insert(reasons.end(), evidence.of_guests.begin(), evidence.of_guests.end());
   mail::Verdict verdict = AddUp(std::move(reasons));
   RaiseCampaignPoints(evidence.points_of_rules, suspect_from, &verdict);
@@ -116,6 +125,7 @@ void ApplyEarnedThreshold(const Evidence& evidence, const Knowledge& knowledge, 
   const std::optional<double> earned = knowledge.opinion.earned_threshold;
   if (!earned || copy->verdict.score < *earned || mail::IsSpamClass(copy->verdict.cls)) return;
   if (IsTrusted(evidence, knowledge) || HasKnownSender(copy->verdict) || RestsOnOneFinding(copy->verdict)) return;
+  if (IsOfOwnDomain(evidence, knowledge)) return;
   RaiseToFloor({.level = Floor::Level::kJunk,
                 .reason = std::string(kEarnedThresholdReason),
                 .fact = fmt::format("at this site, mail from strangers is spam from {:.1f} points", *earned)},
