@@ -19,7 +19,8 @@ using base::Error;
 constexpr std::string_view kMagic = "PHgenml3";
 constexpr int kTermBitsMax = 24;
 constexpr std::size_t kPassageStepsMax = GeneralFeatures::kLeadWords / GeneralFeatures::kStepWords;
-// The worst of many passages scores higher than its message, in good mail too. With more, firms' mail nears Junk.
+// The worst of many passages scores higher than its message, in good mail too, and most of all in a firm's mail
+// that is commercial throughout. So it counts by this share, less the other share of a beginning that scores above 0.
 constexpr double kShareOfPassage = 0.75;
 
 constexpr std::size_t kAddedFeatures = 20;
@@ -101,7 +102,9 @@ double GeneralModel::Term::ScoreOfText(const GeneralFeatures& features) const {
     }
   }
   const double of_lead = Score(features.lead());
-  return worst ? std::max(of_lead, kShareOfPassage * ScoreOfSum(worst->sum, worst->count)) : of_lead;
+  if (!worst) return of_lead;
+  const double expected = (1 - kShareOfPassage) * std::max(of_lead, 0.0);
+  return std::max(of_lead, kShareOfPassage * ScoreOfSum(worst->sum, worst->count) - expected);
 }
 
 double GeneralModel::Points(const GeneralFeatures& features) const {

@@ -103,6 +103,19 @@ TEST(GeneralModel, LetsNoHarmlessTextOutweighSpamWhereverItStands) {
   }
 }
 
+TEST(GeneralModel, CountsAPassageLessIfTheWholeBeginningIsLoud) {
+  const auto score_behind = [](std::int8_t weight_of_lead) {
+    const GeneralModel::Term term{.step = 1, .weights = {weight_of_lead, 100}};
+    GeneralFeatures features{
+        .words = std::vector<std::uint32_t>(80, 0), .lead_end = 80, .steps = {{80}, {160}}, .markup = {}};
+    features.words.resize(160, ~0U);
+    return term.ScoreOfText(features);
+  };
+  EXPECT_DOUBLE_EQ(score_behind(-100), 600);
+  EXPECT_DOUBLE_EQ(score_behind(0), 600);
+  EXPECT_DOUBLE_EQ(score_behind(10), 580);
+}
+
 TEST(GeneralModel, JudgesAReplyThatQuotesSpamAsAWhole) {
   const std::string reply = "In-Reply-To: <1@x.test>\n";
   const std::string quoting = "\n" + HarmlessText(1) + "> " + kWidowsLetter;
