@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <cmath>
+#include <cstdlib>
 #include <utility>
 
 #include "base/bytes.h"
@@ -17,6 +18,26 @@ using base::Error;
 
 constexpr std::string_view kMagic = "PHgenml3";
 constexpr int kTermBitsMax = 24;
+constexpr std::size_t kPassageStepsMax = GeneralFeatures::kLeadWords / GeneralFeatures::kStepWords;
+// The worst of many passages scores higher than its message, in good mail too, and most of all in a firm's mail
+// that is commercial throughout. So it counts by this share, less the other share of a beginning that scores above 0.
+constexpr double kShareOfPassage = 0.75;
+
+constexpr std::size_t kAddedFeatures = 20;
+
+// The weights of some features, added up.
+struct WeightTotal {
+  // Compares the squares of the scores, because a text has thousands of passages and a root is slow.
+  bool ScoresAbove(const WeightTotal& other) const {
+    const auto weigh = [](std::int64_t own_sum, std::size_t other_count) {
+      return own_sum * std::abs(own_sum) * static_cast<std::int64_t>(other_count + kAddedFeatures);
+    };
+    return weigh(sum, other.count) > weigh(other.sum, count);
+  }
+
+  int sum = 0;
+  std::size_t count = 0;
+};
 
 const unsigned char kBuiltInModel[] = {
 #embed "general_model.bin"
@@ -43,20 +64,51 @@ GeneralModel::GeneralModel(Term words, Term markup, SignalPoints signals)
 }
 
 double GeneralModel::Term::ScaleOf(std::size_t feature_count) {
-  constexpr std::size_t kPadding = 20;
-  return 1 / std::sqrt(static_cast<double>(feature_count + kPadding));
+  return 1 / std::sqrt(static_cast<double>(feature_count + kAddedFeatures));
 }
 
-double GeneralModel::Term::Score(const std::vector<std::uint32_t>& hashes) const {
+int GeneralModel::Term::SumOf(std::span<const std::uint32_t> hashes) const {
   int sum = 0;
   for (const std::uint32_t hash : hashes) sum += weights[CellOf(hash)];
+  return sum;
+}
+
+double GeneralModel::Term::ScoreOfSum(int sum, std::size_t feature_count) const {
   // Spam of one line is common, and so are good notes of one line that happen to have a word of it.
-  const double sureness = std::min(1.0, static_cast<double>(hashes.size()) / features_to_be_sure);
-  return step * sum * ScaleOf(hashes.size()) * sureness;
+  const double sureness = std::min(1.0, static_cast<double>(feature_count) / features_to_be_sure);
+  return step * sum * ScaleOf(feature_count) * sureness;
+}
+
+// A passage is the subject with any run of steps that has enough features to be sure. Quotations are left out.
+double GeneralModel::Term::ScoreOfText(const GeneralFeatures& features) const {
+  const std::span<const std::uint32_t> words = features.words;
+  std::vector<WeightTotal> totals(1);  // Of all steps before each.
+  totals.reserve(features.steps.size() + 1);
+  std::size_t begin = features.subject_end;
+  for (const GeneralFeatures::Step& one : features.steps) {
+    const std::span<const std::uint32_t> hashes = words.subspan(begin, one.end - begin);
+    if (!one.is_quoted) totals.push_back({totals.back().sum + SumOf(hashes), totals.back().count + hashes.size()});
+    begin = one.end;
+  }
+  const int of_subject = SumOf(words.first(features.subject_end));
+  std::optional<WeightTotal> worst;
+  for (std::size_t first = 0; first < totals.size(); ++first) {
+    // A passage would be worse without a harmless first step.
+    if (first > 0 && first + 1 < totals.size() && totals[first + 1].sum <= totals[first].sum) continue;
+    for (std::size_t end = first + 1; end < std::min(totals.size(), first + kPassageStepsMax + 1); ++end) {
+      const WeightTotal passage{of_subject + totals[end].sum - totals[first].sum,
+                                features.subject_end + totals[end].count - totals[first].count};
+      if (passage.count >= features_to_be_sure && (!worst || passage.ScoresAbove(*worst))) worst = passage;
+    }
+  }
+  const double of_lead = Score(features.lead());
+  if (!worst) return of_lead;
+  const double expected = (1 - kShareOfPassage) * std::max(of_lead, 0.0);
+  return std::max(of_lead, kShareOfPassage * ScoreOfSum(worst->sum, worst->count) - expected);
 }
 
 double GeneralModel::Points(const GeneralFeatures& features) const {
-  const double points = words_.Points(words_.Score(features.words)) + markup_.Points(markup_.Score(features.markup));
+  const double points = words_.Points(words_.ScoreOfText(features)) + markup_.Points(markup_.Score(features.markup));
   return std::clamp(points, kPointsMin, kPointsMax);
 }
 

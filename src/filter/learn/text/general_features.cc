@@ -10,17 +10,22 @@
 #include <unicode/uchar.h>
 #include <unicode/utf8.h>
 
+#include "base/text.h"
 #include "filter/learn/hash.h"
 #include "filter/learn/text/foreign_verdicts.h"
+#include "filter/learn/text/words.h"
 #include "mail/ascii.h"
+#include "mail/text/confusables.h"
 #include "mail/text/text.h"
 
 namespace filter::learn {
 namespace {
 
-constexpr std::size_t kGeneralWordsMax = 300;
+constexpr std::size_t kGeneralWordsMax = 600;
+constexpr std::size_t kGeneralEndBytes = 1500;  // Read behind those words, of a longer text.
 constexpr std::size_t kGeneralSubjectWordsMax = 40;
-constexpr std::size_t kGeneralTextBytesMax = 16u << 10;
+constexpr std::size_t kGeneralTextBytesMax = 32u << 10;
+constexpr std::size_t kUsualGeneralFeatures = 2000;
 constexpr std::size_t kLettersMax = 24;
 constexpr std::size_t kRunLetters = 4;
 constexpr std::size_t kCountedHostsMax = 16;
@@ -33,11 +38,11 @@ constexpr std::uint64_t kWordOfSubject = 0xc4ceb9fe1a85ec00;
 constexpr std::uint64_t kRunOfLetters = 0x2545f4914f6cdd00;
 constexpr std::uint64_t kCountOfMarkup = 0x9fb21c651e98df00;
 
-enum class Letter : std::uint8_t { kNone, kIgnored, kSpaced, kUnspaced };
+enum class Letter : std::uint8_t { kNone, kSpaced, kUnspaced };
 
 Letter KindOfLetter(UChar32 c) {
   if (c < 0x80) return c >= 0 && mail::IsAsciiAlpha(static_cast<char>(c)) ? Letter::kSpaced : Letter::kNone;
-  if (u_hasBinaryProperty(c, UCHAR_DEFAULT_IGNORABLE_CODE_POINT) != 0) return Letter::kIgnored;
+  if (c >= 0x4e00 && c < 0xa000) return Letter::kUnspaced;
   if ((U_GET_GC_MASK(c) & (U_GC_L_MASK | U_GC_M_MASK)) == 0) return Letter::kNone;
   const bool is_unspaced = (c >= 0xe00 && c < 0x10a0) || (c >= 0x1780 && c < 0x1800) ||  // Thai to Myanmar; Khmer.
                            (c >= 0x3000 && c < 0xa000);                                  // Kana and Han.
@@ -46,17 +51,33 @@ Letter KindOfLetter(UChar32 c) {
 
 class WordCollector {
  public:
-  void AddWords(std::string_view text, std::uint64_t place, std::size_t words_max);
-  std::vector<std::uint32_t> Take() { return std::move(hashes_); }
+  explicit WordCollector(bool is_reply) : is_reply_(is_reply) { found_.words.reserve(kUsualGeneralFeatures); }
+
+  void AddSubject(std::string_view subject);
+  void AddText(std::string_view text);
+  GeneralFeatures Take() { return std::move(found_); }
 
  private:
+  // Returns how many bytes it has read.
+  std::size_t AddWords(std::string_view text, std::uint64_t place, std::size_t words_max);
+  void FollowQuotation(std::string_view line);
+  // False: the chunk is not one word of ASCII, and nothing was added.
+  bool AddPlainWord(std::string_view chunk);
+  void AddFolded(std::string_view chunk);
+  void CountWord();
+  void EndStep();
   void AddChunk(std::string_view chunk);
   void EndWord();
   void AddRuns(std::size_t letters);
   bool Add(std::uint64_t hash);
 
+  bool is_reply_;
   SeenHashes seen_;
-  std::vector<std::uint32_t> hashes_;
+  GeneralFeatures found_;
+  std::size_t words_in_step_ = 0;
+  std::size_t words_of_text_ = 0;
+  bool is_in_text_ = false;
+  bool is_quoted_ = false;
   std::uint64_t place_ = 0;
   std::size_t words_left_ = 0;
   std::uint64_t word_ = 0;  // Its hash so far.
@@ -70,18 +91,19 @@ std::vector<std::uint32_t> MarkupOf(const MailText& text);
 }  // namespace
 
 GeneralFeatures FindGeneralFeatures(const MailText& text) {
-  WordCollector collector;
-  for (const mail::HeaderField& field : text.fields) {
-    if (!mail::EqualsIgnoreCase(field.name, "subject")) continue;
-    const std::string subject = mail::DecodeHeaderText(field.body);
-    collector.AddWords(WithoutSpamTag(subject), kWordOfSubject, kGeneralSubjectWordsMax);
-    collector.AddWords(WithoutSpamTag(subject), kWordOfText, kGeneralSubjectWordsMax);
-    break;
-  }
+  const auto field_named = [&text](std::string_view name) {
+    return std::ranges::find_if(text.fields,
+                                [name](const auto& field) { return mail::EqualsIgnoreCase(field.name, name); });
+  };
+  WordCollector collector(field_named("in-reply-to") != text.fields.end());
+  const auto subject = field_named("subject");
+  collector.AddSubject(subject == text.fields.end() ? std::string() : mail::DecodeHeaderText(subject->body));
   // Mail clients show the HTML, so a spammer is free to fill the text part with harmless words.
-  collector.AddWords(text.html_text(), kWordOfText, kGeneralWordsMax);
-  if (text.html_text().size() < kHtmlTextBytesMin) collector.AddWords(text.own_text(), kWordOfText, kGeneralWordsMax);
-  return {.words = collector.Take(), .markup = MarkupOf(text)};
+  collector.AddText(text.html_text());
+  if (text.html_text().size() < kHtmlTextBytesMin) collector.AddText(text.own_text());
+  GeneralFeatures features = collector.Take();
+  features.markup = MarkupOf(text);
+  return features;
 }
 
 namespace {
@@ -117,15 +139,69 @@ bool IsNoWord(std::string_view chunk) {
   return false;
 }
 
-void WordCollector::AddWords(std::string_view text, std::uint64_t place, std::size_t words_max) {
+void WordCollector::AddSubject(std::string_view subject) {
+  AddWords(WithoutSpamTag(subject), kWordOfSubject, kGeneralSubjectWordsMax);
+  AddWords(WithoutSpamTag(subject), kWordOfText, kGeneralSubjectWordsMax);
+  found_.subject_end = found_.lead_end = static_cast<std::uint32_t>(found_.words.size());
+  is_in_text_ = true;
+}
+
+void WordCollector::AddText(std::string_view text) {
+  if (is_reply_) FollowQuotation(text);
+  const std::size_t read = AddWords(text, kWordOfText, kGeneralWordsMax);
+  AddWords(text.substr(std::max(read, text.size() - std::min(text.size(), kGeneralEndBytes))), kWordOfText,
+           kGeneralEndBytes);
+  EndStep();
+}
+
+std::size_t WordCollector::AddWords(std::string_view text, std::uint64_t place, std::size_t words_max) {
+  static constexpr ByteSet kVisible([](char c) { return c > ' '; });
   place_ = place;
   words_left_ = words_max;
   word_before_ = 0;
-  text = text.substr(0, kGeneralTextBytesMax);
-  while (!text.empty() && words_left_ > 0) {
-    const std::string_view chunk(text.begin(), std::ranges::find_if(text, mail::IsSpace));
-    if (!IsNoWord(chunk)) AddChunk(chunk);
-    text.remove_prefix(std::min(chunk.size() + 1, text.size()));
+  const bool may_quote = is_reply_ && is_in_text_;
+  std::size_t read = 0;
+  ForEachRun(text.substr(0, kGeneralTextBytesMax), kVisible, [&](std::string_view chunk) {
+    const auto begin = static_cast<std::size_t>(chunk.data() - text.data());
+    if (may_quote && text.substr(read, begin - read).contains('\n')) FollowQuotation(chunk);
+    read = begin + chunk.size();
+    if (!AddPlainWord(chunk)) AddFolded(chunk);
+    return words_left_ > 0;
+  });
+  return read;
+}
+
+void WordCollector::FollowQuotation(std::string_view line) {
+  if (line.starts_with('>') == is_quoted_) return;
+  EndStep();
+  is_quoted_ = !is_quoted_;
+}
+
+// Does what AddFolded() does, for most chunks and several times as fast.
+bool WordCollector::AddPlainWord(std::string_view chunk) {
+  if (chunk.back() == ',' || chunk.back() == '.') chunk.remove_suffix(1);
+  if (chunk.size() > kLettersMax) return false;
+  std::uint64_t word = place_;
+  bool has_only_letters = true;
+  for (std::size_t at = 0; at < chunk.size(); ++at) {
+    const auto small = static_cast<std::uint8_t>(chunk[at] | 0x20);
+    has_only_letters &= static_cast<std::uint8_t>(small - 'a') < 26;
+    spelling_[at] = small;
+    word = Mix(word ^ small, 0xe7037ed1a0b428dbu);
+  }
+  if (!has_only_letters) return false;
+  word_ = word;
+  letters_ = chunk.size();
+  EndWord();
+  return true;
+}
+
+// Folding turns other blanks into spaces.
+void WordCollector::AddFolded(std::string_view chunk) {
+  std::string folded;
+  if (!mail::IsAscii(chunk)) chunk = folded = mail::FoldLetters(chunk);
+  for (std::string_view rest = chunk; !rest.empty() && words_left_ > 0;) {
+    if (const std::string_view piece = base::TakeUntil(&rest, ' '); !IsNoWord(piece)) AddChunk(piece);
   }
 }
 
@@ -140,14 +216,14 @@ void WordCollector::AddChunk(std::string_view chunk) {
       const auto folded = static_cast<std::uint64_t>(c < 0x80 ? c | 0x20 : u_foldCase(c, U_FOLD_CASE_DEFAULT));
       if (letters_ < kLettersMax) spelling_[letters_] = static_cast<std::uint16_t>(folded);
       word_ = Mix((letters_++ == 0 ? place_ : word_) ^ folded, 0xe7037ed1a0b428dbu);
-    } else if (kind != Letter::kIgnored) {
+    } else {
       EndWord();
     }
     if (kind != Letter::kUnspaced) continue;
     const std::uint64_t character = Mix(place_ ^ static_cast<std::uint64_t>(c), 0x8ebc6af09c88c6e3u);
     if (word_before_ != 0) Add(Mix(character + 1, word_before_ | 1));
     word_before_ = character;
-    words_left_ -= words_left_ > 0 ? 1 : 0;
+    if (words_left_ > 0) CountWord();
   }
   EndWord();
 }
@@ -158,7 +234,20 @@ void WordCollector::EndWord() {
   if (Add(word_) && place_ == kWordOfText && letters >= kRunLetters) AddRuns(letters);
   if (word_before_ != 0) Add(Mix(word_ + 1, word_before_ | 1));
   word_before_ = word_;
+  CountWord();
+}
+
+void WordCollector::CountWord() {
   words_left_ -= 1;
+  if (!is_in_text_) return;
+  if (++words_of_text_ <= GeneralFeatures::kLeadWords)
+    found_.lead_end = static_cast<std::uint32_t>(found_.words.size());
+  if (++words_in_step_ == GeneralFeatures::kStepWords) EndStep();
+}
+
+void WordCollector::EndStep() {
+  if (std::exchange(words_in_step_, 0) == 0) return;
+  found_.steps.push_back({.end = static_cast<std::uint32_t>(found_.words.size()), .is_quoted = is_quoted_});
 }
 
 // The start and the end of the word count as letters.
@@ -173,7 +262,7 @@ void WordCollector::AddRuns(std::size_t letters) {
 // False: the mail has had it.
 bool WordCollector::Add(std::uint64_t hash) {
   if (seen_.Insert(UpperHalf(hash)) == 0) return false;
-  hashes_.push_back(UpperHalf(hash));
+  found_.words.push_back(UpperHalf(hash));
   return true;
 }
 
