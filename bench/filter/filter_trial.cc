@@ -64,7 +64,7 @@ class Trial {
     } else if (command == "record") {
       for (std::uint32_t i = 0; i < EarnedThreshold::kGoodMin; ++i) {
         Count({.score = 0}, false);
-        Count({.score = EarnedThreshold::kLowest + i % 4 * EarnedThreshold::kStep}, true);
+        Count({.score = EarnedThreshold::kLowest + i % 2 * EarnedThreshold::kStep}, true);
       }
     } else {
       const std::string bytes = bench::ReadMailFile(argument);

@@ -21,6 +21,7 @@ FILE_BEGINNINGS = {".pdf": b"%PDF-1.4\n%%EOF\n", ".jpg": b"\xff\xd8\xff\xe0\x00\
                    ".docx": b"PK\x05\x06" + bytes(18), ".xlsx": b"PK\x05\x06" + bytes(18)}
 OFFICE_TYPES = {".docx": "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
                 ".xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"}
+LETTER_KINDS, LETTERS_OF_A_LANGUAGE = ("personal", "business", "enquiry", "community"), 20
 
 
 def training_mails(folder: pathlib.Path = pathlib.Path(WORK, "made_mail")) -> list[LabelledMail]:
@@ -38,12 +39,24 @@ def training_mails(folder: pathlib.Path = pathlib.Path(WORK, "made_mail")) -> li
 
 
 def reference_messages() -> dict[str, bytes]:
-    """The built-in reference of good mail, by name. It shares no text and no layout with the training mail."""
+    """The built-in reference of good mail, by name. It shares no layout with the training mail, and only the texts of `plain_letters`."""
     layouts = read_layouts(FOLDER / "reference/layouts.tpl")
     messages = {}
     for text in read_texts(FOLDER / "reference"):
         dice = Dice(text.name)
         messages[text.name] = message_of(text, good_sender(text, dice, "example"), layouts, dice, is_packed=True)
+    return messages | plain_letters()
+
+
+def plain_letters() -> dict[str, bytes]:
+    """Some training letters of each language, personal ones first. The proof gives no letter credit from the built-in model."""
+    letters = [text for kind in LETTER_KINDS for text in read_texts(FOLDER) if text.kind == kind and not text.is_spam]
+    messages = {}
+    for language in sorted({text.language for text in letters}):
+        for text in [text for text in letters if text.language == language][:LETTERS_OF_A_LANGUAGE]:
+            lines = ["Received: from mail.example by mx.example", "From: writer@mail.example", f"Subject: {text.subject}",
+                     "Content-Type: text/plain; charset=utf-8", "", *map(plain, text.lines), ""]
+            messages[text.name] = "\r\n".join(lines).encode()
     return messages
 
 

@@ -90,8 +90,9 @@ struct Classifier::State {
   }
   CommonPoints CommonPointsOf(const Mail& mail) const { return {GeneralPoints(mail), SitePoints(mail)}; }
   std::optional<double> EarnedThresholdFor(const Mail& mail) const {
-    const bool applies = proven.earned.points() && proven.in_use != nullptr && proven.in_use->Covers(mail.features.all);
-    return applies ? proven.earned.points() : std::nullopt;
+    if (!proven.earned.points() || proven.in_use == nullptr) return std::nullopt;
+    const SiteModel& model = *proven.in_use;
+    return model.thresholds.IsNearSpam(model.ScoreOf(mail.features.all)) ? proven.earned.points() : std::nullopt;
   }
   // Without what was reported.
   Opinion OpinionOf(const Mail& mail, CommonPoints common) const;

@@ -21,7 +21,7 @@ class EarnedThreshold {
  public:
   // In points. Thresholds are multiples of kStep, from kLowest to below kUsual.
   static constexpr double kUsual = 6;
-  static constexpr double kLowest = 4;
+  static constexpr double kLowest = 5;
   static constexpr double kStep = 0.5;
   static constexpr std::uint32_t kGoodMin = 200;  // Messages in the record.
 

@@ -206,9 +206,10 @@ Thresholds FitThresholds(const TestSet& tests, const SiteModel* in_use) {
   if (!tests.good.empty()) {
     fitted.spam_above = std::max(fitted.spam_above, ScoreAt(tests.good, kGoodQuantile).total + kSpamMargin);
   }
-  if (!tests.reference.empty()) {
-    fitted.spam_above =
-        std::max(fitted.spam_above, ScoreAt(tests.reference, kReferenceQuantile).of_body + kReferenceMargin);
+  TestCases with_links = tests.reference;
+  std::erase_if(with_links, [](const TestCase& test) { return test.score.is_letter; });
+  if (!with_links.empty()) {
+    fitted.spam_above = std::max(fitted.spam_above, ScoreAt(with_links, kReferenceQuantile).of_body + kReferenceMargin);
   }
   if (!tests.spam.empty()) {
     fitted.good_below = std::min(fitted.good_below, ScoreAt(tests.spam, kSpamQuantile).total - kGoodMargin);

@@ -40,7 +40,7 @@ class ProofTest : public testing::Test {
     ProvenModels proven = classifier_.proven();
     for (std::uint32_t i = 0; i < EarnedThreshold::kGoodMin; ++i) {
       proven.earned.Count({.score = 0}, false);
-      proven.earned.Count({.score = 4 + i % 4 * 0.5}, true);
+      proven.earned.Count({.score = 5 + i % 2 * 0.5}, true);
     }
     classifier_.Use(proven);
   }
@@ -139,15 +139,16 @@ TEST_F(ProofTest, LettersGetNoPointsForAHeaderThatOnlyTheSpamHas) {
   EXPECT_GE(PointsOf(MailAbout("pills")), 6);
 }
 
-TEST_F(ProofTest, AnEarnedThresholdHoldsInCopiesAndOnlyForTheHamsLanguage) {
+TEST_F(ProofTest, AnEarnedThresholdHoldsInCopiesAndOnlyNearSpamInTheHamsLanguage) {
   TeachBoth(40);
   GiveFlawlessRecord();
-  EXPECT_EQ(ThresholdFor(MailAbout("train")), std::nullopt) << "before the proof";
+  EXPECT_EQ(ThresholdFor(MailAbout("pills")), std::nullopt) << "before the proof";
   Prove();
   classifier_ = Classifier::Read(classifier_.WriteCopy(), Classifier::Start::kEmpty).value();
-  EXPECT_EQ(ThresholdFor(MailAbout("train")), 4);
+  EXPECT_EQ(ThresholdFor(MailAbout("pills")), 5);
+  EXPECT_EQ(ThresholdFor(MailAbout("boats")), std::nullopt);
   language_ = "foreign";
-  EXPECT_EQ(ThresholdFor(MailAbout("train")), std::nullopt);
+  EXPECT_EQ(ThresholdFor(MailAbout("pills")), std::nullopt);
   classifier_.Use(classifier_.proven().RolledBack());
   Prove();
   EXPECT_EQ(classifier_.proven().earned.points(), std::nullopt) << "without a model of the site";
@@ -158,9 +159,9 @@ TEST_F(ProofTest, TheReferenceLimitsTheEarnedThreshold) {
   GiveFlawlessRecord();
   Reference reference;
   for (int i = 0; i < 20; ++i) {
-    reference.Add({.features = FindFeatures(ReadMail(MailAbout("hotel")), 7).all, .built_in_points = 4.5});
+    reference.Add({.features = FindFeatures(ReadMail(MailAbout("hotel")), 7).all, .built_in_points = 5});
   }
-  EXPECT_EQ(learn::Prove(classifier_.training(), {.reference = &reference}, classifier_.proven()).earned.points(), 5);
+  EXPECT_EQ(learn::Prove(classifier_.training(), {.reference = &reference}, classifier_.proven()).earned.points(), 5.5);
 }
 
 TEST_F(ProofTest, WhatEverydayMailHasDoesNotCountAgainstIt) {

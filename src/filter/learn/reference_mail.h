@@ -1,5 +1,6 @@
 // The built-in reference of everyday good mail: receipts, notices, newsletters, enquiries and letters that a site's
-// model must not send to Junk. A language model wrote and labelled them. The general model is not trained on them.
+// model must not send to Junk. A language model wrote and labelled them. The general model is trained only on
+// some of the letters.
 #pragma once
 
 #include <string>

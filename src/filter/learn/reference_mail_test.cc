@@ -12,7 +12,7 @@
 namespace filter::learn {
 namespace {
 
-TEST(ReferenceMailTest, HasHundredsOfDifferentWholeMessagesMostOfThemHtml) {
+TEST(ReferenceMailTest, HasHundredsOfDifferentWholeMessagesManyOfThemHtml) {
   const std::vector<std::string> messages = ReferenceMail();
   EXPECT_GE(messages.size(), 300u);
   std::set<std::string> texts;
@@ -25,7 +25,7 @@ TEST(ReferenceMailTest, HasHundredsOfDifferentWholeMessagesMostOfThemHtml) {
     if (mail.has_html()) ++html_count;
   }
   EXPECT_EQ(texts.size(), messages.size());
-  EXPECT_GT(html_count, messages.size() * 2 / 3);
+  EXPECT_GT(html_count, messages.size() / 3);
 }
 
 }  // namespace

@@ -13,7 +13,7 @@ namespace {
 
 // A feature counts against a message only as far as its share of the site's spam exceeds so much of its share of
 // everyday good mail.
-constexpr float kEverydayFactor = 0.35;
+constexpr float kEverydayFactor = 0.6;
 // Most of a header is written by mail programs and by the servers on the way, which carry good mail too.
 constexpr double kTransportShare = 0.6;
 
@@ -21,6 +21,7 @@ constexpr double kSpamPointsPerScore = 4.5;
 constexpr double kSpamPointsMax = 12;
 constexpr double kGoodPointsPerScore = 1;
 constexpr double kGoodPointsMax = 4;
+constexpr double kNearSpamWithin = 1;
 
 // A cell has the emphasis in its lowest bits and the weight above them.
 constexpr int kEmphasisBits = 5;
@@ -91,6 +92,13 @@ std::int16_t SnapshotCell(const Weights& weights, Weights::Cell cell, float ever
                                    steps(emphasis / kEmphasisStep, 1, kEmphasisMask));
 }
 
+double ExcessOverSpamThreshold(const Thresholds& thresholds, const SiteScore& score) {
+  const double excess = score.total - thresholds.spam_above;
+  if (!score.is_letter) return excess;
+  return std::min(excess,
+                  std::min(score.total, score.of_body + Thresholds::kLetterHeaderMax) - thresholds.letters_above);
+}
+
 bool IsOfTransport(std::size_t group) {
   return group == kRouteWords || group == kFieldWords || group == kFieldNames || group == kFieldShapes;
 }
@@ -114,12 +122,13 @@ void EverydayFeatures::Add(const Features& mail) {
 }
 
 double Thresholds::PointsOf(const SiteScore& score) const {
-  double excess = score.is_covered ? score.total - spam_above : 0;
-  if (score.is_letter) {
-    excess = std::min(excess, std::min(score.total, score.of_body + kLetterHeaderMax) - letters_above);
-  }
+  const double excess = score.is_covered ? ExcessOverSpamThreshold(*this, score) : 0;
   return std::clamp(kSpamPointsPerScore * excess, 0.0, kSpamPointsMax) -
          std::clamp(kGoodPointsPerScore * (good_below - score.total), 0.0, kGoodPointsMax);
+}
+
+bool Thresholds::IsNearSpam(const SiteScore& score) const {
+  return score.is_covered && ExcessOverSpamThreshold(*this, score) > -kNearSpamWithin;
 }
 
 SiteModel::SiteModel(const SiteLearner& learner, const EverydayFeatures& everyday) {

@@ -47,6 +47,8 @@ struct Thresholds {
   double letters_above = 0;  // A letter must exceed this too.
 
   double PointsOf(const SiteScore& score) const;
+  // Whether the mail gets points against it, or nearly.
+  bool IsNearSpam(const SiteScore& score) const;
 };
 
 class SiteModel {

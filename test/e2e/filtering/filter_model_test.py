@@ -163,7 +163,7 @@ class ModelInClusterTest(OrganisationCase):
         rules = self.file("rules", "")
         self.start(more=f'[filter]\nrules = "{rules}"\nsteps_off = ["reverse_dns", "spf", "dkim", "dmarc"]\n')
         earn_threshold(self.node)
-        letter = mail_about(LOANS, 9999).replace("\n", "\r\n")
+        letter = mail_about(SEMINARS, 9999).replace("\n", "\r\n")
 
         def is_in_junk(node: ClusterNode, account: str) -> bool:
             self.sent += 1
@@ -173,7 +173,7 @@ class ModelInClusterTest(OrganisationCase):
             self.await_queue(node, account)
             return len(self.subjects(node, account, "Junk")) > before
         self.sent = 0
-        self.file("rules", f"one 1 From: {LOANS}\nanother {4.5 - verdict_on(self.node, LOANS)['score']:.1f} From: {LOANS}\n")
+        self.file("rules", f"less {5.5 - verdict_on(self.node, SEMINARS)['score']:.1f} From: {SEMINARS}\n")
         self.posthorn("reload")
         for node in self.nodes:
             wait_until(lambda: is_in_junk(node, ALICE), f"the earned threshold at node {node.ip}", PATIENCE)
