@@ -49,9 +49,9 @@ base::Result<> RunDnsblEnable(CommandCall* call) {
 }  // namespace
 
 std::string DescribeOffer(const filter::dnsbl::Offer& offer) {
-  constexpr std::size_t kNameColumns = 11;
+  constexpr std::size_t kOfferColumns = 11;
   const std::string text =
-      fmt::format("{0:<{1}}{2}\n{3:<{1}}It sees {4}.\n{3:<{1}}{5}\n{3:<{1}}{6}\n", offer.name, kNameColumns,
+      fmt::format("{0:<{1}}{2}\n{3:<{1}}It sees {4}.\n{3:<{1}}{5}\n{3:<{1}}{6}\n", offer.name, kOfferColumns,
                   offer.purpose, "", offer.DescribeDisclosures(), offer.terms, offer.terms_url);
   return WrapLines(text, kTextColumns, 0);
 }
