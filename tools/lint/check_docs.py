@@ -47,7 +47,7 @@ GUIDE_TERMS = ("relayhost", "mynetworks", "backup MX", "catch-all", "DNSBL", "al
 CHANGE_LOG = "CHANGELOG.md"
 RELEASE_WORDS_MAX = 1_500
 # These releases have more upgrade steps and changes than fit into that budget.
-LONG_RELEASES = {"0.2.0": 4_300, "0.1.0 (cc23cf4b)": 1_850}
+LONG_RELEASES = {"0.2.0": 3_400, "0.1.0 (cc23cf4b)": 1_850}
 
 
 class Part(NamedTuple):
@@ -61,16 +61,16 @@ class Part(NamedTuple):
 # A page belongs to the first part that matches its path.
 PARTS = (
     Part("the README", ("README.md",), 900),
-    Part("the architecture", ("ARCHITECTURE.md",), 2_600),
+    Part("the architecture", ("ARCHITECTURE.md",), 2_400),
     Part("the change log", (CHANGE_LOG,), None),
     Part("the guide", (f"{GUIDE}/*",), 15_000),
     Part("the lookup pages", tuple(f"docs/reference/{page}.md" for page in
                                    ("configuration", "cli", "control-calls", "http-api", "metrics", "log-events")), None),
-    Part("the reference", ("docs/reference/*",), 54_500),
-    Part("the design pages and decisions", ("docs/design/*", "docs/decisions/*"), 50_700),
+    Part("the reference", ("docs/reference/*",), 54_600),
+    Part("the design pages and decisions", ("docs/design/*", "docs/decisions/*"), 51_000),
     Part("the formats", ("docs/format/*",), None),
-    Part("the benchmarks", ("docs/benchmarks.md",), 8_000),
-    Part("the pages for contributors", ("*",), 9_800),
+    Part("the benchmarks", ("docs/benchmarks.md",), 7_500),
+    Part("the pages for contributors", ("*",), 9_300),
 )
 
 
