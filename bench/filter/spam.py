@@ -6,8 +6,10 @@
   peers       The same beside Debian's Rspamd and SpamAssassin, on an even sample of each source (--sample 0: on all).
   learning    Such a model is taught 20, 200 and 2,000 labels of several kinds, and judges later spam and mail from firms
               that neither has seen. On each source that has both kinds it is also compared with bogofilter.
+  lacking     Its spam has a language, or a kind of mail, that its ham lacks. Then good mail of that kind arrives.
+  sites       Each source of spam is a site whose users report half of the missed spam, and rescue most of the lost mail.
 
-Usage: DATA=FOLDER spam.py [--sample MAILS] [--show] [first-day] [disguised] [peers] [learning]
+Usage: DATA=FOLDER spam.py [--sample MAILS] [--show] [first-day] [disguised] [peers] [learning] [lacking] [sites]
 """
 
 import argparse
@@ -21,6 +23,7 @@ sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../lib
 import modern_mail
 import spam_disguised
 import spam_peers
+import spam_sites
 import spam_trained
 from bench_lib import ROOT, Results
 from general_model import Trainer
@@ -111,7 +114,7 @@ def beside_peers(results: Results, junk: InJunk, sample_size: int) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("parts", nargs="*", default=["first-day", "disguised", "peers", "learning"])
+    parser.add_argument("parts", nargs="*", default=["first-day", "disguised", "peers", "learning", "lacking", "sites"])
     parser.add_argument("--sample", type=int, default=40, help="mails of each source that the peers judge; 0: all")
     parser.add_argument("--show", action="store_true", help="print the reasons of each good mail in or near Junk")
     arguments = parser.parse_args()
@@ -135,6 +138,10 @@ def main() -> None:
             beside_peers(results, in_junk(verdicts), arguments.sample)
     if "learning" in arguments.parts:
         spam_trained.Learning(results, TRIAL, mails, trainer.train).run()
+    if "lacking" in arguments.parts:
+        spam_sites.lacking(results, TRIAL, mails, trainer.train)
+    if "sites" in arguments.parts:
+        spam_sites.sites(results, TRIAL, mails, trainer.train)
 
 
 if __name__ == "__main__":

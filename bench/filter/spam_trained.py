@@ -22,7 +22,7 @@ WRONG_SHARE = 0.05
 LIST_LABELS, LIST_REPORTS = 200, 100
 BOGOFILTER_SPAM_FROM = 0.99  # Its default cutoff.
 NARROW, VARIED, REPORTS, WRONG = "narrow ham", "varied ham", "reports alone", "5 % wrong"
-PROVE = "prove now"
+PROVE, FLAWLESS, NO_RECORD = "prove now", "record flawless", "record empty"
 
 Mails = list[LabelledMail]
 
@@ -62,10 +62,16 @@ def in_turns(sources: list[Mails]) -> Mails:
     return [mail for row in itertools.zip_longest(*sources) for mail in row if mail]
 
 
-def stream_of(good: Mails, spam: Mails) -> Mails:
-    """The two kinds, spread evenly."""
-    places = {mail: (i + 0.5) / len(kind) for kind in (good, spam) for i, mail in enumerate(kind)}
-    return sorted(good + spam, key=lambda mail: places[mail])
+def stream_of(*kinds: Mails) -> Mails:
+    """The kinds, spread evenly."""
+    places = {mail: (i + 0.5) / len(kind) for kind in kinds for i, mail in enumerate(kind)}
+    return sorted(places, key=lambda mail: places[mail])
+
+
+def scores(trial: str, model: str, lines: list[str]) -> list[float]:
+    """For each mail that is judged."""
+    done = subprocess.run([trial], input="\n".join([f"model {model}", *lines]), capture_output=True, text=True, check=True)
+    return [float(answer.split()[1]) for answer in done.stdout.splitlines()]
 
 
 def lessons_of(case: str, ham: Mails, spam: Mails) -> list[str]:
@@ -88,6 +94,7 @@ class Learning:
         self.lists = sorted(source for source in self.good if len(self.spam.get(source, [])) > LIST_LABELS)
         self.spam_caught: dict[tuple[str, int], dict[str, Count]] = collections.defaultdict(lambda: collections.defaultdict(Count))
         self.firms_lost: dict[tuple[str, int], dict[str, Count]] = collections.defaultdict(lambda: collections.defaultdict(Count))
+        self.firms_earned: dict[tuple[str, int], dict[str, Count]] = collections.defaultdict(lambda: collections.defaultdict(Count))
         self.firms_near: dict[tuple[str, int], dict[str, Count]] = collections.defaultdict(lambda: collections.defaultdict(Count))
 
     def run(self) -> None:
@@ -104,13 +111,8 @@ class Learning:
             self.list_after_labels(model, stream)
             self.list_after_reports(model, stream)
 
-    def scores(self, model: str, lines: list[str]) -> list[float]:
-        """For each mail that is judged."""
-        done = subprocess.run([self.trial], input="\n".join([f"model {model}", *lines]), capture_output=True, text=True, check=True)
-        return [float(answer.split()[1]) for answer in done.stdout.splitlines()]
-
     def in_junk(self, model: str, lines: list[str]) -> list[bool]:
-        return [score >= JUNK_FROM for score in self.scores(model, lines)]
+        return [score >= JUNK_FROM for score in scores(self.trial, model, lines)]
 
     def train_site(self, site: str, sources: set[str], held_out: set[str]) -> None:
         """Neither the built-in model nor the labels have the firms that are held out."""
@@ -122,7 +124,7 @@ class Learning:
         varied = in_turns([self.good[source] for source in sorted(self.good) if source not in held_out])
         later = {size: spam[size // 2:][:LATER_SPAM_MAX] for size in SIZES if len(spam) >= size // 2 + LATER_SPAM_MIN}
         to_judge = list(dict.fromkeys(itertools.chain(firms, *later.values())))
-        untrained = dict(zip(to_judge, self.scores(model, commands("judge", to_judge)), strict=True))
+        untrained = dict(zip(to_judge, scores(self.trial, model, commands("judge", to_judge)), strict=True))
         hams: dict[str, Mails] = {NARROW: narrow, VARIED: varied, REPORTS: [], WRONG: varied}
         for case, ham in hams.items():
             lines: list[str] = []
@@ -130,17 +132,20 @@ class Learning:
                 new = slice(before // 2, size // 2)
                 lines += lessons_of(case, ham[new], spam[new])
                 lines += commands("judge-own" if case == REPORTS else "judge", firms + later[size])
-            answers = iter(self.scores(model, lines))
+                lines += [FLAWLESS, PROVE, *commands("judge", firms), NO_RECORD]
+            answers = iter(scores(self.trial, model, lines))
             for size in later:
-                of_firms, of_spam = [([next(answers) for _ in mails], [untrained[mail] for mail in mails])
-                                     for mails in (firms, later[size])]
+                of_firms, of_spam, under_earned = [([next(answers) for _ in mails], [untrained[mail] for mail in mails])
+                                                   for mails in (firms, later[size], firms)]
+                self.firms_earned[case, size][site].add(*under_earned, JUNK_FROM)
                 self.firms_lost[case, size][site].add(*of_firms, JUNK_FROM)
                 self.firms_near[case, size][site].add(*of_firms, NEAR_JUNK_FROM)
                 self.spam_caught[case, size][site].add(*of_spam, JUNK_FROM)
 
     def report(self, case: str, size: int) -> None:
         name, caught = f"{size} labels, {case}", self.spam_caught[case, size].values()
-        for metric, counts, bar in (("firms' mail, worst site", self.firms_lost, 1), ("the same in or near Junk", self.firms_near, 3)):
+        for metric, counts, bar in (("firms' mail, worst site", self.firms_lost, 1), ("the same in or near Junk", self.firms_near, 3),
+                                    ("the same, earned threshold", self.firms_earned, 1)):
             worst = max(counts[case, size].values(), key=Count.percent)
             self.results.add(name, metric, worst.percent(), "%", "untrained", worst.percent_untrained(),
                              bar=bar, holds=worst.percent() <= bar)
@@ -156,8 +161,8 @@ class Learning:
         case, labels, later = f"{stream[0].source}, {LIST_LABELS} labels", stream[:LIST_LABELS], stream[LIST_LABELS:]
         lessons = [("spam" if mail.is_spam else "good", mail.path) for mail in labels]
         ours = self.in_junk(model, [*map(" ".join, lessons), PROVE, *commands("judge", later)])
-        scores = bogofilter.scores(lessons + [("none", mail.path) for mail in later])[LIST_LABELS:]
-        theirs = [score >= BOGOFILTER_SPAM_FROM for score in scores]
+        their_scores = bogofilter.scores(lessons + [("none", mail.path) for mail in later])[LIST_LABELS:]
+        theirs = [score >= BOGOFILTER_SPAM_FROM for score in their_scores]
         (spam, good), (their_spam, their_good) = percents(later, ours), percents(later, theirs)
         self.results.add(case, "spam in Junk", spam, "%", "bogofilter", their_spam, bar=90, holds=spam >= 90 and spam > their_spam)
         self.results.add(case, "good mail in Junk", good, "%", "bogofilter", their_good, bar=0.5, holds=good <= 0.5)
