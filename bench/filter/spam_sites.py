@@ -68,12 +68,14 @@ def lacking(results: Results, trial: str, mails: Mails, model_without: ModelWith
     german_firms = in_turns([made_german_without_letters(), listed])
 
     untrained = dict(zip(letters + notices, scores(trial, model, commands("judge", letters + notices)), strict=True))
-    for case, ham, its_spam, good in (("German letters, ham of one list", listed, a_fifth_german, letters),
-                                      ("German letters, varied ham", varied, a_fifth_german, letters),
-                                      ("German letters, 1 % in the ham", few_letters, a_fifth_german, letters),
-                                      ("German letters, ham from firms", german_firms, a_fifth_german, letters),
-                                      ("German letters, one user's reports", [], german, letters),
-                                      ("notices in many languages", varied, foreign, notices)):
+    cases: list[tuple[str, Mails, Mails, Mails]] = [
+        ("German letters, ham of one list", listed, a_fifth_german, letters),
+        ("German letters, varied ham", varied, a_fifth_german, letters),
+        ("German letters, 1 % in the ham", few_letters, a_fifth_german, letters),
+        ("German letters, ham from firms", german_firms, a_fifth_german, letters),
+        ("German letters, one user's reports", [], german, letters),
+        ("notices in many languages", varied, foreign, notices)]
+    for case, ham, its_spam, good in cases:
         counts = []
         for size in LABELS:
             lessons = [*commands("good", ham[:size // 2]), *commands("spam" if ham else "report", its_spam[:size // 2])]
@@ -157,8 +159,8 @@ def sites(results: Results, trial: str, mails: Mails, model_without: ModelWithou
     lost = percent_in_junk(later, lambda mail: not mail.is_spam)
     of_firms = percent_in_junk(later, lambda mail: mail.source in modern_mail.FIRMS)
     by_threshold = sum(delivery.is_by_threshold and delivery.mail.is_spam for delivery in later)
-    results.add("all sites", "spam in Junk", caught, "%", "untrained", 100 * sum(score >= JUNK_FROM for score in untrained) / len(untrained),
-                bar=90, holds=caught >= 90)
+    caught_untrained = 100 * sum(score >= JUNK_FROM for score in untrained) / len(untrained)
+    results.add("all sites", "spam in Junk", caught, "%", "untrained", caught_untrained, bar=90, holds=caught >= 90)
     results.add("all sites", "of that by earned thresholds", 100 * by_threshold / len(untrained), "points")
     results.add("all sites", "good mail in Junk", lost, "%", bar=0.3, holds=lost <= 0.3)
     results.add("all sites", "mail from firms in Junk", of_firms, "%", bar=1, holds=of_firms <= 1)
