@@ -357,7 +357,7 @@ class WaysIn(HiddenCase):
 
     def test_status_warns_while_mail_waits_at_the_limit_of_folders(self):
         def warnings():
-            return [row["text"] for row in self.node.call("status")["warnings"] if row["key"] == "account"]
+            return [row["warning"] for row in self.node.call("status")["warnings"] if row["key"] == "account"]
 
         self.alice.do("DELETE Private")
         for depth in (50, 1):
