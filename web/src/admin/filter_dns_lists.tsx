@@ -120,4 +120,6 @@ function Offers({ lists: { offers, others } }: { lists: DnsLists }) {
   );
 }
 
-export const DnsListsCard = () => <Loaded from={useGet("/filter/dns-lists")}>{(lists) => <Offers lists={lists} />}</Loaded>;
+export const DnsListsCard = () => (
+  <Loaded from={useGet("/filter/dns-lists")}>{(lists) => <Offers lists={lists} />}</Loaded>
+);

@@ -567,6 +567,30 @@ export interface DnsCheck {
   has_key: boolean;
 }
 
+export interface DnsListOffer {
+  name: string;
+  purpose: string;
+  terms: string;
+  terms_url: string;
+  discloses: ("client_addresses" | "sender_domains" | "link_domains")[];
+  accepted: boolean;
+  zones: DnsListZone[];
+}
+
+export interface DnsListZone {
+  zone: string;
+  points: number[];
+  configured: boolean;
+  state: "off" | "untested" | "working" | "refused" | "no_answer" | "no_test_entry" | "lists_everything";
+  warning?: string;
+}
+
+export interface DnsLists {
+  offers: DnsListOffer[];
+  others: DnsListZone[];
+  warnings?: string[];
+}
+
 export interface DnsRecord {
   record: string;
   name: string;
@@ -2914,6 +2938,10 @@ export interface Routes {
       };
       result: Erasures;
     };
+    "/filter/dns-lists": {
+      arguments: Record<string, never>;
+      result: DnsLists;
+    };
     "/filter/model": {
       arguments: Record<string, never>;
       result: FilterModel;
@@ -3709,6 +3737,18 @@ export interface Routes {
         to: string;
       };
       result: DomainRename;
+    };
+    "/filter/dns-lists/disable": {
+      arguments: {
+        names: string[];
+      };
+      result: DnsLists;
+    };
+    "/filter/dns-lists/enable": {
+      arguments: {
+        names: string[];
+      };
+      result: DnsLists;
     };
     "/filter/model/promote": {
       arguments: Record<string, never>;
