@@ -1,4 +1,4 @@
-"""Training the filter, and the pause after a rollback of its model. The life's verdicts do not depend on the model."""
+"""Training the filter, the pause after a rollback of its model, and its DNS lists. The life's verdicts do not depend on the model."""
 
 from filtering.model_training import BOATS, SEMINARS, mbox_about
 from life.clients import NotYet
@@ -21,6 +21,15 @@ def roll_back_filter_model(life: Life) -> None:
 def promote_filter_model(life: Life) -> None:
     life.model.is_filter_model_paused = False
     life.step(Call(Site.command, "filter.promote"))
+
+
+@operation()
+def switch_dns_list(life: Life) -> None:
+    """The life's clients are on loopback, so these lists of addresses judge no mail."""
+    name = life.one_of(("spamcop", "dnswl"))
+    life.model.dns_lists ^= {name}
+    command = "filter.enable_dns_lists" if name in life.model.dns_lists else "filter.disable_dns_lists"
+    life.step(Call(Site.command, command, names=[name]))
 
 
 def train(site: Site, first: int) -> None:
