@@ -44,11 +44,11 @@ class ModelTest(OrganisationCase):
         earn_threshold(self.node)
         self.restore_from_backup()
         self.assertRegex(self.posthorn("filter", "model"), r"from 5\.0 points: the site has earned this(.*\n)+ +5\.0 +0 of 200 .* 30\n")
-        for keys, points in (("suspect_at = 6", 6), ("suspect_at = 7\nearn_threshold = true", 7)):
-            self.edit(self.node, "[public]", f"[filter]\n{keys}\n[public]")
+        for keys, points in (("filter.suspect_at = 6", 6), ("filter.suspect_at = 7\nfilter.earn_threshold = true", 7)):
+            self.edit(self.node, "[volume]", f"{keys}\n[volume]")
             self.posthorn("reload")
             self.assertIn(f"spam from {points}.0 points, as the configuration says", self.posthorn("filter", "model"))
-            self.edit(self.node, f"[filter]\n{keys}\n", "")
+            self.edit(self.node, f"{keys}\n", "")
 
     def test_a_model_takes_over_only_if_it_is_no_worse(self) -> None:
         self.assertIn("In use: the built-in model alone.", self.posthorn("filter", "model"))
