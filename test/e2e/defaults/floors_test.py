@@ -125,23 +125,6 @@ class Floors(unittest.TestCase):
             self.assertEqual(self.site.folder_of(subject), "Junk")
             self.assertIn('has "viewer.exe" in it', self.site.run("trace", "--subject", subject).stdout)
 
-    def test_neither_size_nor_number_nor_depth_hides_a_program_or_costs_a_document_the_inbox(self) -> None:
-        for last in ("viewer.exe", "notes.txt"):
-            notes = {f"notes/of/a/long/meeting/{number}.txt": b"" for number in range(9000)}
-            cases = {
-                "Large": {"scans.tar": tar_of({"scan.jpg": bytes(17 << 20), last: b"text"})},
-                "Many": {f"{number}.gz": gzip.compress(b"%d" % number) for number in range(40)} | {"last.tar": tar_of({last: b"text"})},
-                "Inner": {"outer.zip": zip_of({"scan.jpg": bytes(100_000), "old/inner.zip": zip_of({last: b"text"})})},
-                "Long directory": {"all.zip": zip_of(dict(list(notes.items())[:300]) | {last: b"text"} | dict(list(notes.items())[300:]))},
-            }
-            for case, files in cases.items():
-                with self.subTest(subject := f"{case} with {last}"):
-                    self.site.receive(with_files(subject, files))
-                    if last == "viewer.exe":
-                        self.assert_in_junk_because(subject, "a stranger has attached the program")
-                    else:
-                        self.assertEqual(self.site.folder_of(subject), "INBOX")
-
     def test_an_archive_with_encrypted_names_goes_to_junk_until_the_recipient_has_written_to_its_sender(self) -> None:
         # A RAR 4 archive whose main header has the flag for encrypted headers.
         rar = bytes.fromhex("526172211a0700ce997380000d00000000000000") + bytes(range(64))
@@ -158,6 +141,24 @@ class Floors(unittest.TestCase):
     def test_gtube_is_spam(self):
         self.site.receive(message("Test", body=GTUBE + "\r\n"))
         self.assert_in_junk_because("Test", "it has the test string GTUBE")
+
+
+class LargeArchives(unittest.TestCase):
+    def test_neither_size_nor_number_nor_depth_hides_a_program_or_costs_a_document_the_inbox(self) -> None:
+        site = self.enterContext(DefaultSite())
+        notes = [(f"notes/of/a/long/meeting/{number}.txt", b"") for number in range(9000)]
+        for last in ("notes.txt", "viewer.exe"):
+            cases = {
+                "Large": {"scans.tar": tar_of({"scan.jpg": bytes(17 << 20), last: b"text"})},
+                "Many": {f"{number}.gz": gzip.compress(b"%d" % number) for number in range(40)} | {"last.tar": tar_of({last: b"text"})},
+                "Inner": {"outer.zip": zip_of({"scan.jpg": bytes(100_000), "old/inner.zip": zip_of({last: b"text"})})},
+                "Long directory": {"all.zip": zip_of(dict([*notes[:300], (last, b"text"), *notes[300:]]))},
+            }
+            for case, files in cases.items():
+                with self.subTest(subject := f"{case} with {last}"):
+                    site.receive(with_files(subject, files))
+                    expected = r'(?s)class suspect.*has "(old/)?viewer.exe" in it' if last == "viewer.exe" else "class (normal|known)"
+                    self.assertRegex(site.run("trace", "--subject", subject).stdout, expected)
 
 
 class ClosedLists(unittest.TestCase):
