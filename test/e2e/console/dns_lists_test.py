@@ -29,8 +29,8 @@ class CommandTest(SiteCase):
 
     def test_no_list_is_asked_before_consent_and_then_all_nodes_ask(self) -> None:
         self.start_site()
-        for zone, test_entry, code in (("multi.surbl.org", "test.surbl.org", "127.0.0.64"), ("multi.uribl.com", "test.uribl.com", "127.0.0.2"),
-                                       (YOUNG, "_dnsbl_.test", "127.0.0.2")):
+        for zone, test_entry, code in (("multi.surbl.org", "test.surbl.org", "127.0.0.64"),
+                                       ("multi.uribl.com", "test.uribl.com", "127.0.0.2"), (YOUNG, "_dnsbl_.test", "127.0.0.2")):
             for subject in (test_entry, "offers.org"):
                 self.dns.add(f"{subject}.{zone}", "A", code)
         self.assertIn("Free below 1,000 users", self.posthorn("filter", "dnsbl", "list"))
