@@ -25,7 +25,7 @@ def promote_filter_model(life: Life) -> None:
 
 @operation()
 def switch_dns_list(life: Life) -> None:
-    """The life's clients are on loopback, so these lists of addresses judge no mail."""
+    """The life's clients have private addresses, so these lists judge no mail."""
     name = life.one_of(("spamcop", "dnswl"))
     life.model.dns_lists ^= {name}
     command = "filter.enable_dns_lists" if name in life.model.dns_lists else "filter.disable_dns_lists"
