@@ -274,7 +274,7 @@ TEST_F(FilterTest, SeesAProgramBehindLargePictures) {
   EXPECT_THAT(names_for(mail_with(200, 100, kProgram)), ElementsAre("program_attached"));
   EXPECT_THAT(names_for(mail_with(200, 100, "AAAA")), ElementsAre());
   EXPECT_THAT(names_for(mail_with(400, 100, kProgram)), ElementsAre("program_attached"));
-  EXPECT_THAT(names_for(mail_with(1100, 1, kProgram)), ElementsAre("parts_unread"));
+  EXPECT_THAT(names_for(mail_with(1100, 1, kProgram)), ElementsAre("parts_unread", "floor"));
 }
 
 TEST_F(FilterTest, SeesAProgramBehindPadding) {
@@ -296,7 +296,7 @@ TEST_F(FilterTest, SeesAProgramBehindPadding) {
     EXPECT_THAT(NamesOf(Judge(large + padding + program)), ElementsAre("program_attached")) << more;
   }
   const std::string long_field = "Content-Disposition: inline\r\n" + times(20'000, " (x)\r\n");
-  EXPECT_THAT(NamesOf(Judge(large + long_field + "\r\nHello\r\n--b--\r\n")), ElementsAre("parts_unread"));
+  EXPECT_THAT(NamesOf(Judge(large + long_field + "\r\nHello\r\n--b--\r\n")), ElementsAre("parts_unread", "floor"));
 }
 
 TEST_F(FilterTest, StepsSeeEachUserOnceAndNoRecipientElsewhere) {
