@@ -37,6 +37,7 @@ TEST(ConfigEnvironment, EveryKeyHasAVariableOfItsOwnThatTakesItsDefault) {
     routing::Problems problems;
     EXPECT_EQ(ReadEnvironment(variables, &problems).size(), 1u) << variables.front();
     if (key.name == "first_account.password") continue;  // Quotes belong to a password.
+    if (key.name == "filter.suspect_at") continue;       // Any value of the operator's ends the earned threshold.
     const ConfigChanges changes = CompareConfigs(NodeConfig(), ConfigWithVariables(variables));
     EXPECT_TRUE(changes.applied.empty() && changes.need_restart.empty()) << variables.front();
   }

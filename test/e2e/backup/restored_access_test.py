@@ -278,7 +278,7 @@ class RevokedTest(RestoredAccessCase):
             self.posthorn("acl", "grant", CAROL, STAFF, "--group")
             self.assertIn(BOB, self.readers_of(CAROL))
 
-        # The member is purged, and returns after the owner or before.
+        # The member is purged, and returns after the owner or before. Any folder may have got the Diary's mail meanwhile.
         for returns_first in (False, True):
             self.remove(CAROL)
             self.remove(BOB, "--purge")
@@ -288,6 +288,10 @@ class RevokedTest(RestoredAccessCase):
             if not returns_first:
                 self.restore(BOB)
             await_group()
+            self.assertEqual(self.folders_of_bob(), [])
+            with self.imap(CAROL) as client:
+                for folder in before:
+                    self.assertEqual(client.setacl(folder, BOB, "lr")[0], "OK")
             self.assertEqual(self.folders_of_bob(), before)
 
         # The owner is purged, and its folders get other UIDVALIDITYs.

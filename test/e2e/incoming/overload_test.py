@@ -59,7 +59,7 @@ class MemoryAndSpaceTest(Clients):
 
     def test_the_last_space_is_for_known_clients(self):
         # Packing leaves dead records behind, with which the last free segment may be taken before this share is live.
-        self.node = node = self.enterContext(Node(volume_size="256MiB", segment_size="1MiB", volume="pack = false"))
+        self.node = node = self.enterContext(Node(volume_size="512MiB", segment_size="1MiB", volume="pack = false"))
         large = message("large", 5 * LINES)
         while metric(node, 'posthorn_volume_bytes{kind="live"}') < 0.915 * metric(node, 'posthorn_volume_bytes{kind="capacity"}'):
             self.send_known(large)

@@ -45,7 +45,7 @@ FIRST_MAILBOX_ENTRIES = {store.CREATE_ACCOUNT, store.SET_PASSWORD}  # Today's pr
 NOT_STORED = {"src/cluster/peer/hello.h", "src/cluster/map/user_map.h", "src/filter/external/milter_packet.h", "src/filter/sender/spf/spf_record.cc",
               "src/filter/learn/general_model.cc", "src/transfer/decompressor.cc", "src/mffs/check/image_geometry.cc", "src/gateway/calls.h",
               "src/gateway/rpc.h", "src/gateway/mixed_versions/entry_versions.h", "src/gateway/mail_access.cc",
-              "src/app/transfer/pst_file.cc"}
+              "src/app/transfer/pst_file.cc", "src/accounts/lifecycle/placeholder_grants.h"}
 WITHOUT_GOLDEN = {"src/mail/envelope/spool_file.cc", "src/mffs/check/undo_file.cc", "src/search/index_file.cc",
                   "src/search/documents/document_table.cc", "src/replog/chunks/chunk_rows.h"}  # versions.md says why.
 
