@@ -13,8 +13,13 @@ from fixtures.posthorn_node import wait_until
 YOUNG = "fresh15.spameatingmonkey.net"
 
 
-class CommandTest(SiteCase):
-    node_count = 3
+class ListsCase(SiteCase):
+    def start_with_listed_domain(self) -> None:
+        self.start_site()
+        for zone, test_entry, code in (("multi.surbl.org", "test.surbl.org", "127.0.0.64"),
+                                       ("multi.uribl.com", "test.uribl.com", "127.0.0.2"), (YOUNG, "_dnsbl_.test", "127.0.0.2")):
+            for subject in (test_entry, "offers.org"):
+                self.dns.add(f"{subject}.{zone}", "A", code)
 
     def points_at_each_node(self) -> list[list[float]]:
         mail = letter("offer", "pat@partner.test", ALICE, "See https://www.offers.org/now").as_string()
@@ -27,12 +32,23 @@ class CommandTest(SiteCase):
     def lists_in_use(self) -> list[int]:
         return [int(self.metric(node, 'posthorn_filter_dns_lists{state="working"}')) for node in self.nodes]
 
+
+class RestoreTest(ListsCase):
+    def test_a_full_restore_keeps_exactly_the_accepted_lists(self) -> None:
+        self.start_with_listed_domain()
+        self.posthorn("filter", "dnsbl", "enable", "uribl", "sem-fresh", "--yes")
+        self.posthorn("filter", "dnsbl", "disable", "uribl")
+        self.restore_from_backup()
+        wait_until(lambda: self.lists_in_use() == [1], "the node to test the accepted list")
+        self.assertEqual(self.points_at_each_node(), [[2]])
+        self.assertEqual(self.notes(), [])
+
+
+class CommandTest(ListsCase):
+    node_count = 3
+
     def test_no_list_is_asked_before_consent_and_then_all_nodes_ask(self) -> None:
-        self.start_site()
-        for zone, test_entry, code in (("multi.surbl.org", "test.surbl.org", "127.0.0.64"),
-                                       ("multi.uribl.com", "test.uribl.com", "127.0.0.2"), (YOUNG, "_dnsbl_.test", "127.0.0.2")):
-            for subject in (test_entry, "offers.org"):
-                self.dns.add(f"{subject}.{zone}", "A", code)
+        self.start_with_listed_domain()
         self.assertIn("Free below 1,000 users", self.posthorn("filter", "dnsbl", "list"))
         self.fails("--yes", "filter", "dnsbl", "enable", "all")
         self.fails("or some of", "filter", "dnsbl", "enable", "surbl", "other", "--yes")

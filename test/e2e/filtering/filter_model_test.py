@@ -2,8 +2,6 @@
 
 import json
 import os
-import pathlib
-import shutil
 import smtplib
 import sys
 
@@ -22,22 +20,50 @@ from made_texts import FOLDER, Text, read_texts
 from cluster_nodes import ClusterNode, await_fronts, settle
 
 
+class ThresholdCase(OrganisationCase):
+    def start_with_earned_threshold(self) -> None:
+        """A rule leaves the borderline mail just short of the usual threshold."""
+        self.sent = 0
+        rules = self.file("rules", "")
+        self.start(more=f'[filter]\nrules = "{rules}"\nsteps_off = ["reverse_dns", "spf", "dkim", "dmarc"]\n')
+        earn_threshold(self.node)
+        self.file("rules", f"less {5.5 - verdict_on(self.node, SEMINARS)['score']:.1f} From: {SEMINARS}\n")
+        self.posthorn("reload")
+
+    def is_borderline_mail_in_junk(self, node: ClusterNode, account: str) -> bool:
+        self.sent += 1
+        letter = mail_about(SEMINARS, 9999).replace("\n", "\r\n").replace("<9999@", f"<{self.sent}@")
+        before = len(self.subjects(node, account, "Junk"))
+        with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
+            client.sendmail("office@remote.test", [account], letter)
+        self.await_queue(node, account)
+        return len(self.subjects(node, account, "Junk")) > before
+
+    def rescue_first_mail(self, account: str) -> None:
+        with self.imap(account) as client:
+            client.select("Junk")
+            client.uid("MOVE", str(min(self.mails(account, "Junk"))), "INBOX")
+        wait_until(lambda: self.rows("filter", "model")[0]["strangers"]["source"] == "usual", "the end of the threshold", PATIENCE)
+
+
+class RestoredThresholdTest(ThresholdCase):
+    def test_a_restored_threshold_judges_mail_and_a_restore_keeps_its_end(self) -> None:
+        self.start_with_earned_threshold()
+        self.restore_from_backup()
+        wait_until(lambda: self.is_borderline_mail_in_junk(self.node, ALICE), "the earned threshold")
+        (mail,) = self.mails(ALICE, "Junk").values()
+        self.assertIn("earned_threshold", mail["X-Posthorn-Verdict"])
+
+        self.rescue_first_mail(ALICE)
+        self.restore_from_backup()
+        self.assertIn("the site has earned no lower threshold", self.posthorn("filter", "model"))
+        self.assertFalse(self.is_borderline_mail_in_junk(self.node, BOB))
+
+
 class ModelTest(OrganisationCase):
     def setUp(self) -> None:
         super().setUp()
         self.start()
-
-    def restore_from_backup(self) -> None:
-        backups = os.path.join(self.folder, "backups")
-        self.posthorn("backup", backups)
-        self.node.kill()
-        for path in pathlib.Path(self.node.folder).iterdir():
-            if path.is_dir():
-                shutil.rmtree(path)
-            elif str(path) != self.node.config and path.suffix != ".log":
-                path.unlink()
-        self.posthorn("restore", "--allow-newer-mail", backups)
-        self.node.start()
 
     def test_an_earned_threshold_is_in_backups_and_yields_to_the_operators_own(self) -> None:
         self.assertIn("spam from 6.0 points: the site has earned no lower threshold", self.posthorn("filter", "model"))
@@ -126,7 +152,7 @@ class ModelTest(OrganisationCase):
         self.assertEqual(topics_in_junk(self.node), [])
 
 
-class ModelInClusterTest(OrganisationCase):
+class ModelInClusterTest(ThresholdCase):
     node_count = 3
 
     def await_junk(self, nodes: list[ClusterNode], topics: list[str]) -> None:
@@ -159,33 +185,15 @@ class ModelInClusterTest(OrganisationCase):
         self.await_junk(fronts, [SEMINARS])
 
     def test_all_nodes_use_an_earned_threshold_until_a_user_rescues_mail(self) -> None:
-        # The rule is set below, so that it leaves the mail just short of the usual threshold.
-        rules = self.file("rules", "")
-        self.start(more=f'[filter]\nrules = "{rules}"\nsteps_off = ["reverse_dns", "spf", "dkim", "dmarc"]\n')
-        earn_threshold(self.node)
-        letter = mail_about(SEMINARS, 9999).replace("\n", "\r\n")
-
-        def is_in_junk(node: ClusterNode, account: str) -> bool:
-            self.sent += 1
-            before = len(self.subjects(node, account, "Junk"))
-            with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
-                client.sendmail("office@remote.test", [account], letter.replace("<9999@", f"<{self.sent}@"))
-            self.await_queue(node, account)
-            return len(self.subjects(node, account, "Junk")) > before
-        self.sent = 0
-        self.file("rules", f"less {5.5 - verdict_on(self.node, SEMINARS)['score']:.1f} From: {SEMINARS}\n")
-        self.posthorn("reload")
+        self.start_with_earned_threshold()
         for node in self.nodes:
-            wait_until(lambda: is_in_junk(node, ALICE), f"the earned threshold at node {node.ip}", PATIENCE)
+            wait_until(lambda: self.is_borderline_mail_in_junk(node, ALICE), f"the earned threshold at node {node.ip}", PATIENCE)
         self.assertIn("earned_threshold", self.mails(ALICE, "Junk")[1]["X-Posthorn-Verdict"])
 
-        with self.imap(ALICE) as client:
-            client.select("Junk")
-            client.uid("MOVE", "1", "INBOX")
-        wait_until(lambda: self.rows("filter", "model")[0]["strangers"]["source"] == "usual", "the end of the threshold", PATIENCE)
+        self.rescue_first_mail(ALICE)
         # Alice's own label would let her copy pass anyway.
         for node in self.nodes:
-            wait_until(lambda: not is_in_junk(node, BOB), f"the usual threshold at node {node.ip}", PATIENCE)
+            wait_until(lambda: not self.is_borderline_mail_in_junk(node, BOB), f"the usual threshold at node {node.ip}", PATIENCE)
 
 
 class ModelInConsoleTest(ConsoleCase):

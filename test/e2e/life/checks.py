@@ -5,6 +5,7 @@ import contextlib
 
 from life.clients import TEMPORARY, Imap, NotYet, Refused, call_api, expect_positive, is_invitation, is_left_out, smtp_session
 from life.dav_model import identify, synchronise_collection, with_dav
+from life.driver import SUSPECT_AT
 from life.jmap_model import AccountCopy, Browser, Jmap, synchronise, with_jmap
 from life.model import FOLDERS, kind_of
 from life.originals import added_fields_of
@@ -70,7 +71,11 @@ def warnings(site, model):
 
 
 def filter_model(site, model):
-    assert site.command("filter.model")["paused"] == model.is_filter_model_paused, "the pause after a rollback of the filter's model"
+    """Whatever the filter has learned, every node shows the operator's own threshold."""
+    for number, shown in site.command_at_each_node("filter.model").items():
+        assert shown["paused"] == model.is_filter_model_paused, f"the pause after a rollback of the filter's model at node {number}"
+        found, expected = (shown["strangers"]["points"], shown["strangers"]["source"]), (SUSPECT_AT, "configured")
+        assert found == expected, f"the threshold for strangers at node {number} is {found}, and should be {expected}"
 
 
 def dns_lists(site, model):

@@ -18,6 +18,7 @@ from node_process import CommandFailed
 from wired_nodes import NETWORK, WiredNode, bridge
 
 PARTITIONS = 16
+SUSPECT_AT = 40
 
 # Only the rule decides what is spam. Nothing is due to expire, unless a node believes a clock that has jumped by months.
 CONFIG = """
@@ -37,7 +38,7 @@ dns.servers = ["127.0.0.1"]
 deliver.routes = ["unreachable.test smtp:127.0.0.1:25"]
 filter.rules = "{node.folder}/rules"
 filter.steps_off = ["header", "attachment", "signals", "reverse_dns", "spf", "dkim", "dmarc", "learn"]
-filter.suspect_at = 40
+filter.suspect_at = {suspect_at}
 filter.held_at = 50
 filter.digest = "off"
 queue.retry_min = 1
@@ -55,7 +56,8 @@ class SiteNode(WiredNode):
         super().__init__(number, folder, PORTS, network=NETWORK)
         self.data = os.path.join(folder, "data")
         listeners = [f'{name}.listen = ["{self.ip}:{port}"]\n' for name, port in PORTS.items() if is_clustered or name != "cluster"]
-        keys = CONFIG.format(node=self, host_domain=domain, domain=DOMAIN, network=NETWORK, threads=SESSION_THREADS, https_port=HTTPS_PORT)
+        keys = CONFIG.format(node=self, host_domain=domain, domain=DOMAIN, network=NETWORK, threads=SESSION_THREADS, https_port=HTTPS_PORT,
+                             suspect_at=SUSPECT_AT)
         pathlib.Path(self.config).write_text(keys + migration_keys() + target.keys() + "".join(listeners))
         pathlib.Path(folder, "rules").write_text("spam 100 Subject: ^spam-\n")
 
@@ -92,6 +94,7 @@ class Site(contextlib.ExitStack):
         self.nodes = [SiteNode(number, os.path.join(folder, str(number)), self.is_cluster, target, domain)
                       for number in range(1, node_count + 1)]
         self.node = self.nodes[0]  # Where clients and commands go at the moment.
+        self.impaired = ()  # The numbers of the nodes that need not answer the checks.
         self.expected = Model()  # The state after the current step.
         self.repairs = contextlib.ExitStack()  # Closing it ends the current fault.
         self.resent = set()  # Mail that was offered again after an unknown outcome, and may therefore be there twice.
@@ -157,13 +160,20 @@ class Site(contextlib.ExitStack):
 
     def command(self, command, **arguments):
         """Runs a command of the control socket until it has succeeded, and returns its result."""
+        return self.command_at(self.node, command, arguments)
+
+    def command_at_each_node(self, command):
+        """The results by the numbers of the nodes that are not impaired."""
+        return {node.number: self.command_at(node, command, {}) for node in self.nodes if node.number not in self.impaired}
+
+    def command_at(self, node, command, arguments):
         attempts = 0
 
         def attempt():
             nonlocal attempts
             attempts += 1
             try:
-                return self.node.call(command, **arguments)
+                return node.call(command, **arguments)
             except CommandFailed as error:
                 if error.code in TEMPORARY_CODES:
                     raise NotYet(error) from error

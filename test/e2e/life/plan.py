@@ -51,6 +51,7 @@ class Step:
     calls: tuple[Call, ...]  # They run at the same time.
     node: int  # Where clients and commands go.
     witness: int  # Where the result is checked.
+    impaired: tuple[int, ...]  # These nodes need not answer.
     expected: Model
     is_brief: bool
 
@@ -109,7 +110,8 @@ class Life:
         """Adds a step, after which the site must match the model as it is now."""
         self.model.end_lapsed_tokens()
         healthy = [node for node in self.nodes if node not in self.impaired]
-        self.steps.append(Step(self.draws, calls, self.one_of(healthy), self.one_of(healthy), self.model.copy(), is_brief))
+        node, witness = self.one_of(healthy), self.one_of(healthy)
+        self.steps.append(Step(self.draws, calls, node, witness, tuple(self.impaired), self.model.copy(), is_brief))
 
     def brief_step(self, *calls):
         """A step that changes no account, so that only the queue and the warnings are checked after it."""

@@ -47,5 +47,5 @@ def play_step(site, probes, step):
     # Unlike an executor, this pool does not wait for the other calls after a failure or Ctrl-C.
     with probes.asking_for(always_valid), multiprocessing.pool.ThreadPool(len(step.calls)) as threads:
         list(threads.imap_unordered(lambda call: call(site), step.calls))
-    site.node = site.nodes[step.witness - 1]
+    site.node, site.impaired = site.nodes[step.witness - 1], step.impaired
     (check_briefly if step.is_brief else check_all)(site)
