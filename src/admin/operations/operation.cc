@@ -20,7 +20,9 @@ std::string AuditTextOf(std::string_view name, const json::value* value) {
   if (value->is_string()) return std::string(value->get_string());
   if (value->is_int64()) return std::to_string(value->get_int64());
   const json::array* const list = value->if_array();
-  if (list == nullptr || list->empty() || !list->front().is_object() || !list->back().is_object()) return "";
+  if (list == nullptr || list->empty()) return "";
+  if (list->front().is_string()) return json::serialize(*list);
+  if (!list->front().is_object() || !list->back().is_object()) return "";
   return fmt::format("{} {}, {} to {}", list->size(), name, StringIn(list->front().get_object(), "address"),
                      StringIn(list->back().get_object(), "address"));
 }

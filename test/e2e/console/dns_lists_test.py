@@ -38,6 +38,7 @@ class RestoreTest(ListsCase):
         self.start_with_listed_domain()
         self.posthorn("filter", "dnsbl", "enable", "uribl", "sem-fresh", "--yes")
         self.posthorn("filter", "dnsbl", "disable", "uribl")
+        self.assertRegex(self.posthorn("audit"), "filter.enable_dns_lists.*uribl.*sem-fresh")
         self.restore_from_backup()
         wait_until(lambda: self.lists_in_use() == [1], "the node to test the accepted list")
         self.assertEqual(self.points_at_each_node(), [[2]])

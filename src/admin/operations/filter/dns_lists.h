@@ -34,13 +34,13 @@ struct OfDnsLists : Request {
 struct DnsListEnable : OfDnsLists {
   static constexpr Declaration kDeclaration{"filter.enable_dns_lists", kChanges,
       "Accept the terms of use of offered DNSBLs, and query them on all nodes", &kDnsLists,
-      {{"POST", "/filter/dns-lists/enable", kAdmin}}, {"DNSBLs"}};
+      {{"POST", "/filter/dns-lists/enable", kAdmin}}, {"{names}"}};
 };
 
 struct DnsListDisable : OfDnsLists {
   static constexpr Declaration kDeclaration{"filter.disable_dns_lists", kChanges,
       "Stop querying offered DNSBLs", &kDnsLists,
-      {{"POST", "/filter/dns-lists/disable", kAdmin}}, {"DNSBLs"}};
+      {{"POST", "/filter/dns-lists/disable", kAdmin}}, {"{names}"}};
 };
 
 }  // namespace admin::op

@@ -230,13 +230,13 @@ std::string DescribeRestoredAccess(const std::optional<node::CarriedState>& carr
   if (!carried) {
     return "accounts, passwords, tokens, roles, rights on folders, locks, forwarding and legal holds are those of "
            "the backup's time; repeat every later revocation, removal, erasure and hold, and check "
-           "`posthorn token list`, `role list`, `acl list`, `forwarding list` and `hold list`";
+           "`posthorn token list`, `role list`, `acl list`, `forwarding list`, `hold list` and `filter dnsbl list`";
   }
   std::string text =
       "the node takes over the locks, erasures and legal holds of the replaced volume when it starts, locks the "
       "accounts that were removed, and logs what it cannot take over; passwords, tokens, roles, rights on folders and "
       "forwarding are those of the backup's time, so repeat every later revocation, and check `posthorn token list`, "
-      "`role list`, `acl list` and `forwarding list`";
+      "`role list`, `acl list`, `forwarding list` and `filter dnsbl list`";
   std::set<std::string> held;
   for (const auto& [key, bytes] : carried->holds) held.insert(node::NameOfHold(key, bytes));
   if (!held.empty()) {
