@@ -16,7 +16,7 @@
 
 namespace filter {
 
-// Its points lift a stranger's score from the earned threshold to the usual one.
+// This reason's points lift a stranger's score from the earned threshold to the usual one.
 inline constexpr std::string_view kEarnedThresholdReason = "earned_threshold";
 
 // What one account knows or has taught about a message. A stranger has no account, and only the site's knowledge.

@@ -20,8 +20,8 @@
 
 namespace lists {
 
-// It reports on the partitions of the queue that this node runs. A mail to the owners marks the new posts of its own
-// partition as told, in the same log entry. The rest is in memory, so a restart can bring a daily reminder forward.
+// The watch reports on the partitions of the queue that this node runs. A mail to the owners marks the new posts of its
+// own partition as told, in the same log entry. The rest is in memory, so a restart can bring a daily reminder forward.
 //
 // Thread: the queue's shard. Borrows the world. Registers its metrics. Start() once, then await Stop().
 class PostWatch {

@@ -63,7 +63,7 @@ class Rerouter {
 // Thread: the store's shard. Borrows the store.
 async::Task<base::Result<std::vector<routing::Destination>>> LookUpAgain(
     std::shared_ptr<const routing::AddressBook> book, gateway::Client* mailboxes, std::string address);
-// The same for the copy of an archive. A rename or an alias of its address passes it on, but no pattern or catch-all
+// Looks up an archive's address again. A rename or an alias of its address passes it on, but no pattern or catch-all
 // takes it, and nothing discards it.
 async::Task<base::Result<std::vector<routing::Destination>>> LookUpArchive(
     std::shared_ptr<const routing::AddressBook> book, gateway::Client* mailboxes, std::string address);

@@ -16,7 +16,7 @@ struct FileKind {
   std::string what{};  // For people, behind the file's name: "is a Windows program".
   // A double click runs it, or a file in it. This may be so although `reason` names something with more points.
   bool is_program = false;
-  bool hides_files = false;  // It is a disk image or an archive of a kind that the filter cannot list.
+  bool hides_files = false;  // The file is a disk image or an archive of a kind that the filter cannot list.
 };
 
 // `bytes` are the first ones of the file, as many as there are. Pure functions of hostile bytes, linear.

@@ -25,7 +25,7 @@ struct MailPart {
   bool is_cut = false;                       // The body goes on.
   bool lacked_memory = false;                // The body is cut because other mails had used up DocumentMemory.
   std::optional<FileKind> packed_program{};  // Found in the directory of a ZIP archive, or by a decoder.
-  bool needs_listing = false;                // It may be an archive whose names only a decoder can read.
+  bool needs_listing = false;                // The part may be an archive whose names only a decoder can read.
   bool hides_files = false;                  // The decoder has not read all of those names.
 
   // Not the text of a mail, and no container.
@@ -43,7 +43,7 @@ struct DocumentMemory {
 class MailParts final : public mail::PartVisitor {
  public:
   static constexpr std::size_t kPartsMax = 1000;
-  static constexpr std::size_t kDocumentBytesMax = 16u << 20;  // Of all documents but archives.
+  static constexpr std::size_t kDocumentBytesMax = 16u << 20;  // The total of all documents but archives.
   static constexpr std::size_t kArchiveBytesMax = 48u << 20;   // More than fits into a mail of the default size.
 
   // Before the first part. Documents are the attachments in which links are looked for, and are kept whole: pages and

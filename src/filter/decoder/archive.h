@@ -18,7 +18,7 @@ struct ArchivedFile {
 
 struct Archive {
   std::vector<ArchivedFile> files{};
-  bool hides_names = false;  // It may have more files, whose names are encrypted or could not be read.
+  bool hides_names = false;  // The archive may have more files, whose names are encrypted or could not be read.
 };
 
 // The first 200 files of a ZIP or RAR archive, read from its beginning, which is all that the filter has of a large

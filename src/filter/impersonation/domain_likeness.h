@@ -79,8 +79,8 @@ class DomainProbe {
   known::HashKey key_;
   DomainPrint print_;
   std::vector<std::uint32_t> pieces_;
-  std::vector<std::uint32_t> fronts_;  // Of the domains that the host spells before its own.
-  std::vector<std::uint16_t> heads_;   // Of the labels that it may be a typo of.
+  std::vector<std::uint32_t> fronts_;  // Keys of the domains that the host spells before its own.
+  std::vector<std::uint16_t> heads_;   // Keys of the labels that the host may be a typo of.
   std::vector<std::uint16_t> tails_;
   std::vector<std::uint32_t> corrections_;  // All those labels, sorted. Made when a half first matches.
 };

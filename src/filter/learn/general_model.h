@@ -34,7 +34,7 @@ class GeneralModel {
     std::size_t CellOf(std::uint32_t hash) const { return hash >> (32 - bits); }
     // Log-odds, as they would be among the training mail.
     double Score(std::span<const std::uint32_t> hashes) const { return ScoreOfSum(SumOf(hashes), hashes.size()); }
-    // The same for the beginning of a message, or for its worst passage if that counts for more.
+    // Returns the score of the beginning of a message, or of its worst passage if that counts for more.
     double ScoreOfText(const GeneralFeatures& features) const;
     int SumOf(std::span<const std::uint32_t> hashes) const;
     double ScoreOfSum(int sum, std::size_t feature_count) const;

@@ -34,7 +34,7 @@ struct SiteScore {
   double total = 0;
   double of_body = 0;
   bool is_covered = true;  // The site's ham has the common words of its language.
-  bool is_letter = false;  // It has no links but those that are written out in its text.
+  bool is_letter = false;  // The message has no links but those that are written out in its text.
 };
 
 // Turns a score into points.

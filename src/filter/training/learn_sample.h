@@ -13,11 +13,11 @@
 namespace filter {
 
 struct KeptMail {
-  std::string_view excerpt{};                           // Of what its client sent: the bytes without our fields.
-  std::string_view text{};                              // The head of that.
+  std::string_view excerpt{};                           // An excerpt of what the client sent, without our fields.
+  std::string_view text{};                              // The excerpt's head.
   std::vector<std::string> facts{};                     // What the steps found, by the fields that we put before it.
-  bool was_judged = false;                              // It has a verdict of ours.
-  bool was_suspect = false;                             // It was taken for spam.
+  bool was_judged = false;                              // The message has a verdict of ours.
+  bool was_suspect = false;                             // The message was taken for spam.
   std::optional<learn::StrangerVerdict> of_stranger{};  // Empty: it has no verdict, or its sender was known.
 };
 

@@ -28,7 +28,7 @@ enum class Recoding : std::uint8_t {
   kLabel,  // Its bytes are 7-bit already, its header does not say so.
   kQuotedPrintable,
   kBase64,
-  kMend,  // It is quoted-printable, with stray 8-bit bytes, NUL or long lines.
+  kMend,  // The body is quoted-printable, with stray 8-bit bytes, NUL or long lines.
   kWrap,  // It is base64, in long lines.
 };
 

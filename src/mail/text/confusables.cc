@@ -78,10 +78,10 @@ bool IsPartOfWord(UChar32 character) {
 struct Reading {
   enum Kind : std::uint8_t {
     kUnknown = 0,
-    // These two end a word.
+    // The first two kinds end a word.
     kOther = 1,
     kSign = 2,  // A variant of a sign of ASCII.
-    // These are flags, which a word collects.
+    // The other kinds are flags, which a word collects.
     kAscii = 4,
     kInvisible = 8,  // Also a line through or under a letter.
     kAccented = 16,  // Also an accent by itself.

@@ -12,7 +12,7 @@ namespace mail {
 // scripts stay. Linear, and ASCII is only copied.
 std::string FoldLetters(std::string_view text);
 
-// The same only for words that no language writes so: with styled letters, or with look-alike letters or invisible
+// Folds only the words that no language writes so: with styled letters, or with look-alike letters or invisible
 // characters among Latin letters. Accents and all other bytes stay.
 std::string WithoutDisguise(std::string_view text);
 

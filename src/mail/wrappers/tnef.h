@@ -24,7 +24,7 @@ struct Tnef {
   bool is_html = false;
   std::vector<TnefFile> files{};
   bool is_whole = true;         // False: it is damaged or beyond a limit, and may have more than this.
-  bool lacks_only_end = false;  // It is not whole only because its bytes end too early.
+  bool lacks_only_end = false;  // The file is not whole only because its bytes end too early.
 };
 
 // By its first bytes.

@@ -30,11 +30,11 @@ inline constexpr std::string_view kDeliveredTo = "Delivered-To";
 
 // A mail after its last byte.
 struct ReceivedMail {
-  replog::BodyWriter writer;          // From MailIntake::NewBody(): our trace fields, then the mail.
-  std::size_t trace_bytes = 0;        // The size of those fields.
-  std::uint32_t received_fields = 0;  // How many Received fields the client's header has.
-  mail::Digest* digest = nullptr;     // Borrowed and never null. It has been fed the bytes that the client sent.
-  bool mends_body = false;            // It is an unsigned submission in which mail::UnfitLineWatch has found something.
+  replog::BodyWriter writer;             // From MailIntake::NewBody(): our trace fields, then the mail.
+  std::size_t trace_bytes = 0;           // The size of those fields.
+  std::uint32_t received_fields = 0;     // How many Received fields the client's header has.
+  mail::Digest* digest = nullptr;        // Borrowed and never null. It has been fed the bytes that the client sent.
+  bool mends_body = false;               // The mail is an unsigned submission with an unfit line.
   RecipientReplies* replies = nullptr;   // Borrowed. Null: the protocol has one reply for all recipients.
   const mail::Footer* footer = nullptr;  // Borrowed. Null: the author has none.
 };

@@ -48,12 +48,12 @@ class StyledHtmlReader final : private mail::HtmlTokenSink {
   mail::HtmlTokenizer tokenizer_;
   Rules hiding_;
   Rules showing_;              // In lower case. The empty selector matches all elements.
-  unsigned applied_ways_ = 0;  // Those that have hidden an element.
+  unsigned applied_ways_ = 0;  // The ways that have hidden an element.
   bool has_hidden_too_much_ = false;
   bool is_in_sheet_ = false;
   bool is_sheet_conditional_ = false;
   std::string sheet_;
-  std::size_t sheet_bytes_ = 0;  // Of all sheets so far.
+  std::size_t sheet_bytes_ = 0;  // The size of all sheets so far.
 };
 
 }  // namespace filter::learn
