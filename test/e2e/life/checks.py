@@ -104,8 +104,10 @@ def queue(site, model):
 
 def quarantine(site, model):
     for account in model.accounts.values():
-        found = [(row["subject"],) for row in list_quarantine(site, account.address, account.quarantine)]
-        compare(site, f"the quarantine of {account.address}", found, [(mail,) for mail in account.quarantine])
+        required = account.quarantine if account.sees_quarantine else []
+        found = [row["subject"] for row in list_quarantine(site, account.address, required)]
+        expected = [mail for mail in account.quarantine if account.sees_quarantine or mail in found]
+        compare(site, f"the quarantine of {account.address}", [(mail,) for mail in found], [(mail,) for mail in expected])
 
 
 def list_quarantine(site, address, mails):

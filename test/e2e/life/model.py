@@ -111,6 +111,7 @@ class Account:
     withdrawn: dict[str, Copy] = field(default_factory=dict)
     uploads: set[str] = field(default_factory=set)  # They stay for a day, also if they were imported into another account.
     quarantine: list[str] = field(default_factory=list)
+    sees_quarantine: bool = True  # A clock that was ahead can leave in doubt which owner of a reused address a mail is for.
     is_migrating: bool = False
     migrated: set[str] = field(default_factory=set)  # No round copies these again, whatever has become of them.
     collections: dict[str, str] = field(default_factory=dict)  # What tells each from a deleted one of its name. None before its first use.

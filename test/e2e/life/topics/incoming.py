@@ -40,7 +40,8 @@ def spam_by_a_floor(life):
 
 @operation()
 def release_from_quarantine(life):
-    account, mail = life.one_of((account, mail) for account in life.model.accounts.values() for mail in account.quarantine)
+    account, mail = life.one_of((account, mail) for account in life.model.accounts.values() for mail in account.quarantine
+                                if account.sees_quarantine)
     account.quarantine.remove(mail)
     life.model.deliver(mail, account)
     life.step(Call(release, account.address, mail))
@@ -49,7 +50,7 @@ def release_from_quarantine(life):
 @operation()
 def delete_from_quarantine(life):
     account, mail = life.one_of((account, mail) for account in life.model.accounts.values() for mail in account.quarantine
-                                if not account.is_held)
+                                if account.sees_quarantine and not account.is_held)
     account.quarantine.remove(mail)
     life.step(Call(decide_on_quarantined, "quarantine.delete", account.address, mail))
 

@@ -18,11 +18,10 @@ def set_role(life: Life) -> None:
 
 @operation(weight=2)
 def reuse_address(life: Life) -> None:
-    require(not life.has_clock_jumped)  # Within the margin of a clock that was ahead, neither owner sees the quarantine.
     require(len(life.model.people()) < PEOPLE_MAX)
     address = life.one_of(sorted(address for address in life.model.retired if address.startswith("user") and life.model.is_free(address)))
     name = life.new_name("newcomer")
-    life.model.accounts[name] = Account(name, address)
+    life.model.accounts[name] = Account(name, address, sees_quarantine=not life.has_clock_jumped)
     life.step(Call(Site.command, "user.add", address=address, password=PASSWORD, name=name))
 
 
