@@ -57,7 +57,7 @@ Decoders::Decoders(const std::string& program, const base::Clock* clock, base::M
 async::Task<void> Decoders::Decode(std::vector<File>* files, const Settings* settings, Lane lane) {
   std::vector<Pending> pending;
   for (File& file : *files) {
-    // The same bytes can be an image and an archive, with different results.
+    // A file can be both an image and an archive, with different results, so the digest includes the format.
     std::string digest = fmt::format("{}{}", std::to_underlying(file.format), mail::HexDigestOf(file.bytes));
     if (Recall(pending.emplace_back(Pending{&file, std::move(digest)}))) pending.pop_back();
   }

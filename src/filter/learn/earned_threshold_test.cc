@@ -12,7 +12,7 @@ void CountMany(int count, double score, bool is_spam, EarnedThreshold* earned) {
   for (int i = 0; i < count; ++i) earned->Count({.score = score}, is_spam);
 }
 
-// Its record has 400 good mails of no points, and 20 spam mails at each of 5.2 and 5.7 points.
+// The threshold is earned from 400 good mails of no points, and 20 spam mails at each of 5.2 and 5.7 points.
 EarnedThreshold EarnedToFive() {
   EarnedThreshold earned;
   CountMany(400, 0, false, &earned);

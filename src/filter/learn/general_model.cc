@@ -82,7 +82,7 @@ double GeneralModel::Term::ScoreOfSum(int sum, std::size_t feature_count) const 
 // A passage is the subject with any run of steps that has enough features to be sure. Quotations are left out.
 double GeneralModel::Term::ScoreOfText(const GeneralFeatures& features) const {
   const std::span<const std::uint32_t> words = features.words;
-  std::vector<WeightTotal> totals(1);  // Of all steps before each.
+  std::vector<WeightTotal> totals(1);  // Element i sums the first i steps that are not quoted.
   totals.reserve(features.steps.size() + 1);
   std::size_t begin = features.subject_end;
   for (const GeneralFeatures::Step& one : features.steps) {

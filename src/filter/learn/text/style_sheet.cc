@@ -125,7 +125,7 @@ void StyledHtmlReader::OnCharacters(std::string_view text) {
 
 void StyledHtmlReader::AddSheet(std::string_view sheet) {
   std::size_t depth = 0;
-  std::string_view selectors;  // Of the innermost block, until it ends.
+  std::string_view selectors;  // The innermost block's selectors, until that block ends.
   while (!sheet.empty()) {
     const std::size_t brace = mail::FindAnyOf<'{', '}'>(sheet);
     const std::string_view before = sheet.substr(0, brace);
