@@ -214,7 +214,7 @@ class ArchiveCopyInQueue : public HeldMailQueue {
 };
 
 TEST_F(ArchiveCopyInQueue, CanBeRemovedOnlyOnceItsBytesAreLost) {
-  text_.assign(2 * replog::BodyWriter::kPartBytes, 'x');
+  text_.assign(std::size_t{2} * replog::BodyWriter::kPartBytes, 'x');
   const Claim claim = ClaimCopy();
   EXPECT_EQ(Run(queue().Remove(claim.id)).error().code(), base::Errc::kDenied);
   Start(node_->Shut(false));

@@ -10,7 +10,7 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from backup.backup_case import ALICE, BackupCase, damage_mail_in_backup, send
-from fixtures.full_volume import fill_volume, noise
+from fixtures.full_volume import count_filling, fill_volume, noise
 from fixtures.posthorn_node import Node, message, wait_until
 from fixtures.run_tests import long_test, run_tests
 from storage.packing import await_packed
@@ -274,13 +274,14 @@ class FullVolumeTest(DamageCase):
         self.start(self.target_key())
         fill_volume(self.node, ALICE)
         volume = os.path.join(self.node.folder, "volume.mffs")
-        size, count = os.path.getsize(volume), self.posthorn("backup")["messages"]
+        size, count = os.path.getsize(volume), count_filling(self.node, ALICE)
+        self.assertGreater(count, 50)
+        self.posthorn("backup")
         self.lose_the_machine()
         self.posthorn("restore")
         self.assertEqual(os.path.getsize(volume), size)
         self.node.start()
-        with self.imap() as client:
-            self.assertIn(int(client.select()[1][0]) - count, (0, 1, 2))  # The node warns of its full volume.
+        self.assertEqual(count_filling(self.node, ALICE), count)
 
 
 class LargerFullVolumeTest(FullVolumeTest):

@@ -10,7 +10,7 @@ import unittest.mock
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from backup.backup_case import ALICE, BackupCase, damage_mail_in_backup, listed_runs, send
 from backup.small_disk import small_disk
-from fixtures.full_volume import fill_volume
+from fixtures.full_volume import count_filling, fill_volume
 from fixtures.posthorn_node import Node, wait_until, with_clock
 from fixtures.run_tests import run_tests
 
@@ -144,14 +144,17 @@ class SharedTargetTest(BackupCase):
 
     def test_a_full_volume_is_restored_at_its_size_and_can_be_emptied(self) -> None:
         fill_volume(self.node, ALICE)
-        count = self.posthorn("backup")["messages"]
+        count = count_filling(self.node, ALICE)
+        self.assertGreater(count, 100)
+        self.posthorn("backup")
         self.lose_the_machine()
         self.posthorn("restore")
         self.assertEqual(os.path.getsize(os.path.join(self.node.folder, "volume.mffs")), 32 << 20)
         self.node.change_config("dev = true", "dev = true\nundelete.keep_days = 0")
         self.node.start()
+        self.assertEqual(count_filling(self.node, ALICE), count)
         with self.imap() as client:
-            self.assertIn(int(client.select("INBOX")[1][0]) - count, (0, 1, 2))  # The node warns of its full volume.
+            client.select("INBOX")
             client.store("1:*", "+FLAGS.SILENT", "\\Deleted")
             self.assertEqual(client.expunge()[0], "OK")
         wait_until(lambda: self.node.call("status")["volume"]["space_level"] == "all_welcome", "free space", 120)
