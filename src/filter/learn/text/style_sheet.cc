@@ -119,7 +119,8 @@ void StyledHtmlReader::EndSheet() {
 }
 
 void StyledHtmlReader::OnCharacters(std::string_view text) {
-  if (is_in_sheet_ && (sheet_bytes_ += text.size()) <= kSheetsBytesMax) sheet_ += text;
+  if (is_in_sheet_) sheet_bytes_ += text.size();
+  if (is_in_sheet_ && sheet_bytes_ <= kSheetsBytesMax) sheet_ += text;
   nesting_.OnCharacters(text);
 }
 
