@@ -15,6 +15,7 @@ from fixtures.dns_server import DnsServer
 from filtering.filter_learning_test import BOB, LETTER, User, learned, letter, parcel
 from filtering.filter_test import ALICE, mails, rows, spam
 from filtering.known_senders_test import submit
+from filtering.model_training import everyday_words
 from fixtures.posthorn_node import Node, pretend_long_uptime, wait_until
 
 CAROL, DAVE, ERIN = "carol@example.test", "dave@example.test", "erin@example.test"
@@ -26,6 +27,8 @@ RECEIVED = "Received: from mx.provider.test (mx.provider.test [198.51.100.7]) by
 NEWSLETTER = ("This week in the orchard: the late apples are picked, the press runs on Saturday from nine,\r\n"
               "and our shop has quince jelly again. Members can book the pruning course for February now.\r\n"
               "Bring gloves, a sharp saw and warm boots; soup and cider are on the house.\r\n")
+# The site's model counts only against mail in a language that the ham has.
+COMMON_WORDS = " ".join(everyday_words("orchard", 72)) + "\r\n"
 
 
 def newsletter(number):
@@ -214,10 +217,10 @@ class TrustedSenders(unittest.TestCase):
         keys = f'{KEY}\nfilter.dns_wait = 10\nfilter.relays_in_front = ["127.0.0.1"]\ndns.servers = ["{dns.server}"]'
         self.node = self.enterContext(with_users(CAROL, DAVE, ERIN, top=keys))
         # The classifier is heard once it knows both kinds of mail.
-        letters = "".join(f"From x@y.test Thu Dec 24 06:00:00 2026\n{letter(f'letter{number}')}\n" for number in range(20))
+        letters = "".join(f"From x@y.test Thu Dec 24 06:00:00 2026\n{letter(f'letter{number}')}{COMMON_WORDS}\n" for number in range(20))
         self.node.run("filter", "learn", "--ham", "-", stdin=letters.replace("\r\n", "\n"))
 
-    def send(self, recipient, number, sender=NEWS, body=NEWSLETTER):
+    def send(self, recipient, number, sender=NEWS, body=NEWSLETTER + COMMON_WORDS):
         """Through the servers of the newsletter's provider."""
         send(self.node, [recipient], RECEIVED + newsletter(number).replace(NEWS, sender).replace(NEWSLETTER, body), sender)
 
