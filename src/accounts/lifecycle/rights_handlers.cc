@@ -277,7 +277,7 @@ Task<Result<>> LeaveWithRemovedUser(const Site* site, const AccountChange* chang
   co_return co_await AddPlaceholder(site, owner, user, *detached, /*may_be_in_group=*/!groups.empty());
 }
 
-Task<Result<>> ReturnGrants(const Site* site, bool is_held, const AccountChange* change, store::Account other,
+Task<Result<>> ReturnGrants(const Site* site, bool is_held, const AccountChange* change, const store::Account& other,
                             const AccessList* grants) {
   const store::Account& account = change->account;
   if (!mail::IsRemovedAddress(other.address))
