@@ -217,7 +217,8 @@ class TrustedSenders(unittest.TestCase):
         keys = f'{KEY}\nfilter.dns_wait = 10\nfilter.relays_in_front = ["127.0.0.1"]\ndns.servers = ["{dns.server}"]'
         self.node = self.enterContext(with_users(CAROL, DAVE, ERIN, top=keys))
         # The classifier is heard once it knows both kinds of mail.
-        letters = "".join(f"From x@y.test Thu Dec 24 06:00:00 2026\n{letter(f'letter{number}')}{COMMON_WORDS}\n" for number in range(20))
+        texts = (letter(f"letter{number}") + " ".join(everyday_words(str(number), 24)) for number in range(20))
+        letters = "".join(f"From x@y.test Thu Dec 24 06:00:00 2026\n{text}\n\n" for text in texts)
         self.node.run("filter", "learn", "--ham", "-", stdin=letters.replace("\r\n", "\n"))
 
     def send(self, recipient, number, sender=NEWS, body=NEWSLETTER + COMMON_WORDS):
