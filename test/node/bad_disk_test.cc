@@ -116,11 +116,11 @@ TEST_F(NodeBadDisk, ARestartOnARepairedDiskHasAllMailAndTakesMore) {
   EXPECT_EQ(SendMail(&smtp, {std::string(kAlice)}, kMail).substr(0, 3), "250");
   Client imap(again.port("imap"));
   ASSERT_TRUE(BeginImap(&imap, kAlice));
-  const auto box = FetchBox(&imap, "INBOX");
-  ASSERT_TRUE(box.has_value());
+  const auto count = [&imap] { return FetchBox(&imap, "INBOX").value().mails.size(); };
+  // Just after a start, mail can take the way through the queue.
+  EXPECT_TRUE(Until([&count] { return count() >= 2; }));
   // The mail that got 451 may be there, whole: its outcome was unknown.
-  EXPECT_GE(box->mails.size(), 2u);
-  EXPECT_LE(box->mails.size(), 3u);
+  EXPECT_LE(count(), 3u);
 }
 
 }  // namespace

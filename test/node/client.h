@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -14,6 +15,15 @@ namespace node {
 
 // How long an answer may take before a test calls it missing.
 inline constexpr std::chrono::milliseconds kPatience{20'000};
+
+// Polls for kPatience at most, and returns whether `done` has become true. No event tells when a queue is done.
+inline bool Until(const std::function<bool()>& done) {
+  const auto end = std::chrono::steady_clock::now() + kPatience;
+  while (!done()) {
+    if (std::chrono::steady_clock::now() > end) return false;
+  }
+  return true;
+}
 
 // Thread: the test's. After an error every call answers nothing.
 class Client {

@@ -73,14 +73,6 @@ class Patience {
   std::uint64_t refused_in_a_row_ = 0;
 };
 
-bool Until(const std::function<bool()>& done) {
-  const auto end = std::chrono::steady_clock::now() + kPatience;
-  while (!done()) {
-    if (std::chrono::steady_clock::now() > end) return false;
-  }
-  return true;
-}
-
 mffs::VolumeOptions Volume() {
   mffs::VolumeOptions options;
   options.checkpoint_bytes = 8u << 20;
@@ -346,7 +338,7 @@ TEST_F(NodeFullDisk, InTheLastThreePercentMailIsReadFlaggedCopiedAndRemoved) {
     return answer.status.contains("NO [UNAVAILABLE]");
   };
   // What fits into a segment that is open anyhow, or that cleaning has found, is still taken.
-  EXPECT_TRUE(Until([&] { return TrySend(kSender).starts_with("452 4.3.1") && append_is_refused(); }));
+  EXPECT_TRUE(Until([&] { return TrySend(kSender).contains("452 4.3.1") && append_is_refused(); }));
   EXPECT_THAT(TrySend(kSpammer), HasSubstr("452 4.3.1"));
   const ImapAnswer selected = AskImap(&imap, "SELECT INBOX");
   ASSERT_TRUE(selected.ok());

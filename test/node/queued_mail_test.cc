@@ -50,14 +50,6 @@ class NodeQueuedMail : public testing::Test {
     std::erase_if(mails, [](const queue::QueuedMail& mail) { return mail.envelope.sender.empty(); });
     return mails.size() == 1 ? std::optional(mails.front()) : std::nullopt;
   }
-  // Polls, since nothing tells the outside when a queue is done with a mail.
-  bool Until(const std::function<bool()>& done) {
-    const auto end = std::chrono::steady_clock::now() + kPatience;
-    while (!done()) {
-      if (std::chrono::steady_clock::now() > end) return false;
-    }
-    return true;
-  }
   std::vector<std::string> Inbox(const std::string& name) {
     Client imap(rig_.port("imap"));
     EXPECT_TRUE(BeginImap(&imap, Address(name)));
