@@ -117,7 +117,11 @@ class ModelTest(OrganisationCase):
         self.assertGreater(len(letters), 20)
         untrained = scores(letters)
         self.posthorn("filter", "learn", "--ham", *files(made("en", False)[::8]))
-        self.assertIn("has taken over", self.posthorn("filter", "learn", "--spam", *files(made("de", True) + made("en", True)[::8])))
+        learn(self.node, "--ham", BOATS, range(60))
+        # The built-in model knows the made spam, so only this other spam makes it certain that the new model is better.
+        others = [self.file(f"seminar{number}.eml", mail_about(SEMINARS, number)) for number in range(40)]
+        spam = files(made("de", True) + made("en", True)[::8]) + others
+        self.assertIn("has taken over", self.posthorn("filter", "learn", "--spam", *spam))
         # Scores, because the built-in model knows these letters, and keeps them far from Junk.
         self.assertEqual([path for path, before, after in zip(letters, untrained, scores(letters), strict=True) if after > before], [])
 
