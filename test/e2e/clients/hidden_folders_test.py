@@ -338,6 +338,20 @@ class WaysIn(HiddenCase):
         self.assertEqual(self.rights("Diary/0/a"), {BOB: WRITE})
         self.assertNotIn("groups", self.node.call("acl.list", address=ALICE))
 
+    def test_a_reader_whose_placeholder_does_not_fit_comes_back_without_rights(self):
+        """The list is near its limit in bytes, and a placeholder's address is longer than Bob's."""
+        team = f"{'t' * 64}@example.test"
+        self.node.call("team.add", address=team)
+        self.node.call("acl.grant", address=ALICE, user=team, folder="Private", rights="read")
+        for number in range(22):
+            self.alice.do(f"CREATE Private/{number}" + "/a" * 49)
+        self.node.run("user", "remove", "--yes", BOB)
+        self.file_into_missing("while removed")
+        self.assertIn("while removed", self.subjects())
+        done = self.node.run("user", "undelete", BOB)
+        self.assertEqual(self.rights("INBOX"), {})
+        self.assertIn(f"has no rights on the folders of {ALICE}", done.stdout + done.stderr)
+
     def test_a_folder_stays_hidden_from_a_reader_who_is_renamed(self):
         """The new grant on all folders stands behind the exception in the access list."""
         self.node.run("acl", "grant", ALICE, BOB, "--rights", "read")
