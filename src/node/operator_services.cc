@@ -217,6 +217,26 @@ void MakeBackupService(Node::Parts* parts) {
   AddBackupCommands(parts);
 }
 
+void MakeServicesAndAddCommands(Node::Parts* parts) {
+  parts->volume_growth->AddTo(parts->commands->table());
+  AddConversion(parts);
+  MakeBackupService(parts);
+  MakeSearchIndex(parts);
+  AddAcmeCommands(parts);
+  AddFilterCheck(parts);
+  admin::AddDnsListCommands(parts->accounts->site(), parts->dns_list_monitor.get(), parts->commands->table());
+  if (parts->recipient_checks) parts->recipient_checks->AddCommands(parts->commands->table());
+  AddSharedConfigCommands(parts);
+  parts->cluster_commands =
+      std::make_unique<admin::ClusterCommands>(parts->cluster.get(), ClusterConfigOf(parts), ClusterHealthOf(parts));
+  parts->cluster_commands->AddTo(parts->commands->table());
+  parts->held_mail->replay()->AddTo(parts->commands->table());
+  if (parts->campaigns) parts->campaigns->AddCommands();
+  parts->console->AddCommands();
+  parts->dav->AddCommands();
+  parts->accounts->AddCommands();
+}
+
 }  // namespace
 
 // On a worker: the tables may have a million entries.
@@ -250,26 +270,6 @@ void RegisterReadings(Node::Parts* parts) {
   }
   admin::RegisterNodeMetrics(&parts->metrics, std::move(readings));
   AddProcessMetrics(&parts->metrics);
-}
-
-void AddCommandsOfServices(Node::Parts* parts) {
-  parts->volume_growth->AddTo(parts->commands->table());
-  AddConversion(parts);
-  MakeBackupService(parts);
-  MakeSearchIndex(parts);
-  AddAcmeCommands(parts);
-  AddFilterCheck(parts);
-  admin::AddDnsListCommands(parts->accounts->site(), parts->dns_list_monitor.get(), parts->commands->table());
-  if (parts->recipient_checks) parts->recipient_checks->AddCommands(parts->commands->table());
-  AddSharedConfigCommands(parts);
-  parts->cluster_commands =
-      std::make_unique<admin::ClusterCommands>(parts->cluster.get(), ClusterConfigOf(parts), ClusterHealthOf(parts));
-  parts->cluster_commands->AddTo(parts->commands->table());
-  parts->held_mail->replay()->AddTo(parts->commands->table());
-  if (parts->campaigns) parts->campaigns->AddCommands();
-  parts->console->AddCommands();
-  parts->dav->AddCommands();
-  parts->accounts->AddCommands();
 }
 
 base::Result<> OpenControl(Node::Parts* parts) {
@@ -321,7 +321,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .collections = parts->collections.get()});
   if (std::getenv("POSTHORN_TEST_RESULTS") != nullptr) parts->commands->table()->CheckResults();
   parts->commands->table()->SetChangeGuard(std::bind_front(RefuseChangeBeforeJoin, parts));
-  AddCommandsOfServices(parts);
+  MakeServicesAndAddCommands(parts);
   RETURN_IF_ERROR(parts->accounts->site()->events->Validate());
   ASSIGN_OR_RETURN(admin::ControlSocket socket, admin::ControlSocket::Open(parts->config.ControlSocketPath()));
   parts->control = std::make_unique<admin::ControlServer>(parts->executor(), std::move(socket),
