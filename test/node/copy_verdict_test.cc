@@ -1,13 +1,11 @@
 // A copy's folder, keywords and verdict depend on its own account alone, however it travels. Accounts get random lists,
 // correspondents and reports, and the same message then reaches each of them in every way. An outside
 // member of the lists has the verdict of a stranger.
-#include <chrono>
 #include <fstream>
 #include <map>
 #include <memory>
 #include <random>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include <fmt/format.h>
@@ -162,14 +160,12 @@ class NodeCopyVerdict : public testing::Test {
       }
       return true;
     };
-    const auto end = std::chrono::steady_clock::now() + kPatience;
-    while (std::chrono::steady_clock::now() < end) {
-      auto mails = rig_->OnShard([this] { return rig_->queue().List({}, 100); });
-      if (std::ranges::all_of(mails, is_settled)) return mails;
-      std::this_thread::yield();
-    }
-    ADD_FAILURE() << "the queue does not settle";
-    return {};
+    std::vector<queue::QueuedMail> mails;
+    EXPECT_TRUE(Until([&] {
+      mails = rig_->OnShard([this] { return rig_->queue().List({}, 100); });
+      return std::ranges::all_of(mails, is_settled);
+    })) << "the queue does not settle";
+    return mails;
   }
 
   // Returns what has become of the copies since the last call.

@@ -1,7 +1,6 @@
 // The filter in the complete node: what it takes for spam is in Junk, once, whatever crashes; and nothing that the DNS
 // does keeps a client waiting.
 #include <algorithm>
-#include <chrono>
 #include <memory>
 
 #include <fmt/format.h>
@@ -35,8 +34,7 @@ class NodeFilter : public testing::Test {
     ASSERT_EQ(SendMail(&smtp, accounts_, text).substr(0, 3), "250");
   }
   void AwaitEmptyQueue() {
-    const auto end = std::chrono::steady_clock::now() + kPatience;
-    while (rig_->QueuedMails() > 0) ASSERT_LT(std::chrono::steady_clock::now(), end);
+    ASSERT_TRUE(Until([this] { return rig_->QueuedMails() == 0; }));
   }
   std::size_t MailsIn(const std::string& account, std::string_view mailbox) {
     Client imap(rig_->port("imap"));
@@ -47,13 +45,12 @@ class NodeFilter : public testing::Test {
 
   // Until all is delivered, or the power was cut.
   bool AwaitDeliveryOrCut() {
-    const auto end = std::chrono::steady_clock::now() + kPatience;
-    while (std::chrono::steady_clock::now() < end) {
-      if (rig_->OnShard([this] { return rig_->device().PowerWasCut(); })) return false;
-      if (rig_->QueuedMails() == 0) return true;
-    }
-    ADD_FAILURE() << "the mail is not delivered";
-    return true;
+    bool was_cut = false;
+    EXPECT_TRUE(Until([&] {
+      was_cut = rig_->OnShard([this] { return rig_->device().PowerWasCut(); });
+      return was_cut || rig_->QueuedMails() == 0;
+    })) << "the mail is not delivered";
+    return !was_cut;
   }
   void Restart(std::uint64_t seed) {
     Wreck wreck = rig_->TakeWreck(seed, IndexFate::kDeleted);

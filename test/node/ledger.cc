@@ -1,7 +1,6 @@
 #include "node/ledger.h"
 
 #include <algorithm>
-#include <chrono>
 #include <set>
 
 #include <fmt/format.h>
@@ -71,11 +70,7 @@ std::string Difference(const Mailboxes& actual, const Mailboxes& expected) {
 namespace {
 
 bool QueueDrains(NodeRig* rig) {
-  const auto end = std::chrono::steady_clock::now() + kPatience;
-  while (rig->QueuedMails() > 0) {
-    if (std::chrono::steady_clock::now() > end) return false;
-  }
-  return true;
+  return Until([rig] { return rig->QueuedMails() == 0; });
 }
 
 void CompareSmtp(NodeRig* rig, const SmtpRecord& record, Findings* findings) {

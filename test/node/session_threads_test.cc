@@ -112,7 +112,7 @@ class NodeSessionThreads : public testing::Test {
 
   // What is in the INBOXes, once the queue is empty.
   Expected Found() {
-    while (rig_.QueuedMails() > 0) std::this_thread::yield();
+    EXPECT_TRUE(Until([this] { return rig_.QueuedMails() == 0; }));
     Expected found;
     for (const std::string& address : kAddresses) {
       Client imap(rig_.port("imap"));
@@ -293,9 +293,7 @@ TEST_F(NodeSessionThreads, TheFilterJudgesWhileTheEngineStandsStill) {
   rig_.OnShard([&] {
     if (BeginMail(&client, {kAddresses[0]}) != "") return;
     client.Send(ScriptInAMail(0) + ".\r\n");
-    const auto end = std::chrono::steady_clock::now() + kPatience;
-    while (suspects->value() == before && std::chrono::steady_clock::now() < end) std::this_thread::yield();
-    was_judged = suspects->value() > before;
+    was_judged = Until([&] { return suspects->value() > before; });
   });
   EXPECT_TRUE(was_judged);
   EXPECT_THAT(client.ReadLine().value_or(""), StartsWith("250"));

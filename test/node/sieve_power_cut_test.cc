@@ -1,8 +1,6 @@
 // Delivery through a Sieve script, with the power cut at each write and flush: after the restart each copy is filed
 // once, and each redirect, reply, notification and report has arrived once.
 #include <algorithm>
-#include <chrono>
-#include <thread>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -32,13 +30,12 @@ constexpr const char* kEveryAction = R"(
 
 // Polls, since nothing announces it. False: the node's disk has failed, or it has taken too long.
 bool AwaitEmptyQueue(NodeRig* rig) {
-  const auto end = std::chrono::steady_clock::now() + kPatience;
-  while (rig->QueuedMails() > 0) {
-    if (rig->OnShard([rig] { return rig->device().PowerWasCut(); }) || std::chrono::steady_clock::now() > end)
-      return false;
-    std::this_thread::yield();
-  }
-  return true;
+  bool is_empty = false;
+  Until([&] {
+    is_empty = rig->QueuedMails() == 0;
+    return is_empty || rig->OnShard([rig] { return rig->device().PowerWasCut(); });
+  });
+  return is_empty;
 }
 
 // Sorted, and joined by commas.

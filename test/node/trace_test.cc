@@ -40,8 +40,7 @@ class NodeTrace : public testing::Test {
     ASSERT_EQ(SendMail(&smtp, recipients, "Subject: traced\r\n\r\nhello\r\n", sender).substr(0, 3), "250");
   }
   void AwaitEmptyQueue() {
-    const auto end = std::chrono::steady_clock::now() + kPatience;
-    while (rig_->QueuedMails() > 0) ASSERT_LT(std::chrono::steady_clock::now(), end);
+    ASSERT_TRUE(Until([this] { return rig_->QueuedMails() == 0; }));
   }
   void Restart() {
     Wreck wreck = rig_->TakeWreck(1, IndexFate::kKept);
@@ -126,12 +125,11 @@ TEST_F(NodeTrace, ARemovalIsTold) {
   Client smtp(rig_->port("smtp"));
   ASSERT_TRUE(BeginSmtp(&smtp));
   ASSERT_EQ(SendMail(&smtp, {Address("alice"), Address("bob")}, large).substr(0, 3), "250");
-  const auto end = std::chrono::steady_clock::now() + kPatience;
   std::vector<queue::QueuedMail> mails;
-  do {
+  ASSERT_TRUE(Until([&] {
     mails = rig_->OnShard([this] { return rig_->queue().List({}, 10); });
-    ASSERT_LT(std::chrono::steady_clock::now(), end);
-  } while (mails.size() != 1 || mails[0].recipients[0].attempts == 0);
+    return mails.size() == 1 && mails[0].recipients[0].attempts > 0;
+  }));
   ASSERT_TRUE(rig_->Run(rig_->queue().Remove(mails[0].id, "uid 0")).has_value());
   const FoundMails found = Find({.id = mails[0].id.ToString()});
   ASSERT_EQ(found.mails.size(), 1u);

@@ -12,7 +12,7 @@ import sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from filtering.filter_test import spam
 from fixtures.cluster_case import PATIENCE, run_cluster_tests
-from fixtures.full_volume import fill_volume, heavy_mail, noise
+from fixtures.full_volume import count_filling, fill_volume, heavy_mail, noise
 from fixtures.organisation import ALICE, BOB, CAROL, OrganisationCase
 from fixtures.posthorn_node import message, wait_until
 from fixtures.run_tests import long_test
@@ -205,15 +205,11 @@ class EraseOnFullVolumeTest(OrganisationCase):
                 for _ in range(4):
                     others.append("INBOX", None, None, heavy_mail("large", 200_000))
         fill_volume(self.node, ALICE)
-
-        def stored():
-            """Without the node's warnings, which may come at any time."""
-            return [subject for subject in self.subjects_of(ALICE) if subject == "large"]
-        subjects = stored()
+        count = count_filling(self.node, ALICE)
         # It can empty only one segment at a time, which may take longer than other commands are given.
         subprocess.run([*self.node.program, "--config", self.node.config, "user", "erase", CAROL, "--yes"], check=True, timeout=300)
         self.assertEqual(self.files_with([SECRETS["appended"]]), [])
-        self.assertEqual(stored(), subjects)
+        self.assertEqual(count_filling(self.node, ALICE), count)
         with self.imap(ALICE) as client:
             client.select()
             wait_until(lambda: client.store("1", "+FLAGS", "\\Flagged")[0] == "OK", "room for a flag", PATIENCE)

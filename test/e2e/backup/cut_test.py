@@ -18,7 +18,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from backup.backup_case import BackupCase
 from backup.backup_stream import FIRST_QUEUE, HOLD, STATE, BackupStream, Partition, Refused
 from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
-from fixtures.full_volume import count_filling, fill_volume, heavy_mail, log_in
+from fixtures.full_volume import fill_volume, heavy_mail, log_in
 from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import POSTHORN, await_log, message, wait_until
 from storage.volume_text import damage, is_stored
@@ -123,10 +123,12 @@ class SingleNodeCutTest(BackupCase):
         self.node.change_config("dev = true", "dev = true\nundelete.keep_days = 0")
         self.node.run("reload")
         fill_volume(self.node, ALICE)
-        warnings = self.posthorn("backup", self.backups)["messages"] - count_filling(self.node, ALICE)
-        self.assertIn(warnings, (0, 1, 2))
         with log_in(self.node, ALICE) as client:
-            client.select("INBOX")
+            # The node's warnings may reach the INBOX at any time.
+            before = int(client.select("INBOX")[1][0])
+            saved = self.posthorn("backup", self.backups)["messages"]
+            queued = len(self.node.call("queue.list")["mails"])
+            self.assertIn(saved, range(before, int(client.select("INBOX")[1][0]) + queued + 1))
             stream = open_stream(self, self.node)
             self.assertFalse(outlasts_a_deletion())
             self.assertTrue(any(outlasts_a_deletion() for _ in range(4)))
