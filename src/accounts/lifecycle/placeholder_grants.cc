@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -19,6 +20,15 @@ namespace {
 using async::Task;
 using base::Result;
 using store::AccessList;
+
+// An empty detached access list under this key and the owner's id says that the owner's list had no room.
+constexpr std::string_view kUnguardedKey = "/unguarded/";
+
+Task<Result<>> NoteLackOfRoom(const Site* site, store::AccountId owner, store::AccountId user) {
+  const std::string key = std::string(kUnguardedKey) + KeyOf(owner);
+  CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(user, {PutDetached(key, AccessList())}));
+  co_return Result<>();
+}
 
 // Removes the grants of `user` from the list, and returns them.
 AccessList ExtractGrants(const std::string& user, AccessList* list) {
@@ -52,6 +62,7 @@ Task<Result<>> ReplaceByPlaceholder(const Site* site, store::AccountId owner, st
     };
     const Result<> replaced = co_await gateway::UpdateRecord<AccessList>(site->mail, owner, {}, replace);
     if (replaced || replaced.error().code() != base::Errc::kLimit) co_return replaced;
+    CO_RETURN_IF_ERROR(co_await NoteLackOfRoom(site, owner, user.id));
   }
   co_return co_await gateway::RevokeRights(site->mail, owner, user.address);
 }
@@ -74,8 +85,15 @@ Task<Result<>> AddPlaceholder(const Site* site, store::AccountId owner, store::A
     return HideSubfolders(folders, placeholder, &*list);
   };
   const Result<> added = co_await gateway::UpdateRecord<AccessList>(site->mail, owner, {}, add);
-  // Such grants do not fit at the undelete either, which then ends the user's rights.
-  co_return added || added.error().code() == base::Errc::kLimit ? Result<>() : added;
+  if (added || added.error().code() != base::Errc::kLimit) co_return added;
+  co_return co_await NoteLackOfRoom(site, owner, user);
+}
+
+Task<Result<bool>> LacksPlaceholder(const Site* site, const AccountChange* change, store::AccountId owner) {
+  if (change->purged) co_return true;
+  ASSIGN_OR_CO_RETURN(const auto notes,
+                      co_await ListDetached<AccessList>(site, change, std::string(kUnguardedKey) + KeyOf(owner)));
+  co_return !notes.empty();
 }
 
 Result<AccessList> TakePlaceholder(store::AccountId user, AccessList detached, AccessList* list) {

@@ -262,6 +262,9 @@ Task<Result<>> LeaveWithRemovedOwner(const Site* site, const AccountChange* chan
     std::erase_if(list.grants, [&user](const store::Grant& grant) { return grant.user != user.address; });
   }
   CO_RETURN_IF_ERROR(co_await mail->ChangeValues(owner, {PutDetachedGrants(kGivenKey, user.id, list)}));
+  // A repeated undelete would find no placeholder, and replace these grants by the older ones.
+  if (!change->purged)
+    CO_RETURN_IF_ERROR(co_await mail->ChangeValues(user.id, {PutDetachedGrants(kHeldKey, owner, list)}));
   co_return co_await gateway::RevokeRights(mail, owner, RemovedAddressOf(user.id));
 }
 
@@ -297,10 +300,12 @@ Task<Result<AccessList>> PlanHidingFromGroups(const Site* site, store::Account o
   co_return hidden;
 }
 
-// Without a placeholder, mail that was to be hidden from the user may be in any folder now. Returns the grants that
-// such a user gets back: if they had not opened all folders, they open none.
+// Returns the grants that a returning user gets back. Without a placeholder, mail that was to be hidden from that user
+// may be in any folder now. So if the grants had not opened all folders, they then open none.
 Task<Result<AccessList>> LimitUnguardedGrants(const Site* site, AccountChange* change, store::Account owner,
                                               AccessList grants) {
+  ASSIGN_OR_CO_RETURN(const bool is_unguarded, co_await LacksPlaceholder(site, change, owner.id));
+  if (!is_unguarded) co_return grants;
   if (KeepAllExclusions(&grants) && FindExcludedUsers(grants).empty()) co_return grants;
   std::erase_if(grants.grants, [](const store::Grant& one) {
     return !one.IsOnCollection() && (!IsOnSingleFolder(one) || store::HasAll(one.rights, store::right::kRead));
@@ -311,22 +316,6 @@ Task<Result<AccessList>> LimitUnguardedGrants(const Site* site, AccountChange* c
                " any more, because they may have got mail that was to be hidden from it; `posthorn acl grant` with "
                "--folder opens each");
   co_return grants;
-}
-
-// Returns which of the `detached` grants on the owner's folders a returning user gets.
-Task<Result<AccessList>> ChooseHeldGrants(const Site* site, AccountChange* change, store::Account owner,
-                                          AccessList detached) {
-  const store::Account& user = change->account;
-  ASSIGN_OR_CO_RETURN(AccessList list, co_await gateway::ReadAccessListWithPlaceholders(site->mail, owner.id));
-  if (std::ranges::count(list.grants, RemovedAddressOf(user.id), &store::Grant::user) > 0) co_return detached;
-  // An earlier attempt may have taken the placeholder. The grants that it has put in its place then stand.
-  const AccountChange of_owner{.account = owner};
-  ASSIGN_OR_CO_RETURN(const auto waiting,
-                      co_await ListDetached<AccessList>(site, &of_owner, std::string(kGivenKey) + KeyOf(user.id)));
-  if (!waiting.empty()) co_return waiting.front().second;
-  list = PersonalGrants(site, owner.id, std::move(list), user.address);
-  if (std::ranges::any_of(list.grants, IsOnSingleFolder)) co_return list;
-  co_return co_await LimitUnguardedGrants(site, change, std::move(owner), std::move(detached));
 }
 
 // A grant on a single folder may restrict what a group or anyone has, and those grants come back by themselves. So if
@@ -388,7 +377,7 @@ Task<Result<>> ReturnRights(const Site* site, std::string_view side, AccountChan
     if (!IsNotFound(other)) {
       CO_RETURN_IF_ERROR(other);
       Result<AccessList> returned = grants;
-      if (is_held) returned = co_await ChooseHeldGrants(site, change, *other, grants);
+      if (is_held) returned = co_await LimitUnguardedGrants(site, change, *other, grants);
       CO_RETURN_IF_ERROR(returned);
       CO_RETURN_IF_ERROR(co_await ReturnGrants(site, is_held, change, *other, &*returned));
       continue;

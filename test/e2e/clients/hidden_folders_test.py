@@ -352,6 +352,15 @@ class WaysIn(HiddenCase):
         self.assertEqual(self.rights("INBOX"), {})
         self.assertIn(f"has no rights on the folders of {ALICE}", done.stdout + done.stderr)
 
+    def test_a_reader_whose_only_folder_is_deleted_meanwhile_keeps_the_rights_of_anyone(self):
+        self.alice.do("CREATE Public")
+        self.alice.do("SETACL Public anyone lrs")
+        self.node.run("user", "remove", "--yes", CAROL)
+        self.alice.do("DELETE Team")
+        self.node.run("user", "undelete", CAROL)
+        with RawImap(self.node.ports["imap"], CAROL, "posthorn") as carol:
+            self.assertIn(f"{ALICES}Public", carol.do('LIST "" "Other*"').decode())
+
     def test_a_folder_stays_hidden_from_a_reader_who_is_renamed(self):
         """The new grant on all folders stands behind the exception in the access list."""
         self.node.run("acl", "grant", ALICE, BOB, "--rights", "read")
