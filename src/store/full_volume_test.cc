@@ -2,20 +2,13 @@
 #include <gtest/gtest.h>
 
 #include "store/emails/emails_testing.h"
+#include "store/full_volume_testing.h"
+#include "store/raised_threshold.h"
 #include "store/site_table.h"
 #include "store/testing.h"
 
 namespace store {
 namespace {
-
-// With live records, until neither changes nor snapshots find room.
-void FillReserves(TestNode& node) {
-  const mffs::RecordKey key{.type = 2, .index = 1};
-  const std::string body(200'000, 'x');
-  while (node.Run(node.volume().AppendCopy(mffs::Stream::kMeta, key, "", body, mffs::Need::kState)).has_value()) {
-  }
-  ASSERT_FALSE(node.volume().Admit(mffs::Stream::kMeta, 100, mffs::Need::kAccepted).has_value());
-}
 
 TEST(FullVolume, TakesEveryWayOfRemovingMailAndNoOtherChange) {
   TestNode node({.device_bytes = 18u << 20});
@@ -47,6 +40,8 @@ TEST(FullVolume, TakesEveryWayOfRemovingMailAndNoOtherChange) {
   EXPECT_TRUE(takes_row(kSiteTableAccount, kFilterNameRows));
   EXPECT_FALSE(takes_row(kSiteTableAccount, "alias/"));
   EXPECT_FALSE(takes_row(alice, kTenureRows));
+  EXPECT_TRUE(node.Run(store.PutSiteValue(std::string(kRaisedThresholdName), std::string(2048, 'x'))).has_value());
+  EXPECT_FALSE(node.Run(store.PutSiteValue("filter/proven", "bytes")).has_value());
   EXPECT_TRUE(node.Run(store.RemoveAccount("alice@example.test")).has_value());
 }
 

@@ -6,8 +6,10 @@
 
 #include <fmt/format.h>
 
+#include "base/bytes.h"
 #include "base/log.h"
 #include "filter/learn/packed_model.h"
+#include "store/raised_threshold.h"
 
 namespace filter {
 namespace {
@@ -119,7 +121,10 @@ async::Task<base::Result<>> ModelKeeper::Put(Value value) {
 async::Task<std::optional<learn::ProvenModels>> ModelKeeper::LoadProven(std::uint64_t seed) {
   auto proven = co_await ReadProven(seed);
   has_proven_ = proven.has_value();
-  if (proven) co_return *std::move(proven);
+  if (proven) {
+    if (auto raised = co_await ReadRaisedThreshold()) proven->earned = *std::move(raised);
+    co_return *std::move(proven);
+  }
   if (proven.error().code() != base::Errc::kNotFound) {
     base::LogWarning("filter_model_lost", {{"why", proven.error().message()},
                                            {"note", "a new model is made from the training data and tested"}});
@@ -138,13 +143,31 @@ async::Task<base::Result<learn::ProvenModels>> ModelKeeper::ReadProven(std::uint
   co_return read;
 }
 
+// A value that cannot be read may tell of a rescue, so it counts as one.
+async::Task<std::optional<learn::EarnedThreshold>> ModelKeeper::ReadRaisedThreshold() {
+  const auto bytes = co_await store_->GetSiteValue(std::string(store::kRaisedThresholdName));
+  if (!bytes && bytes.error().code() == base::Errc::kNotFound) co_return std::nullopt;
+  if (!bytes) co_return learn::EarnedThreshold();
+  base::Decoder in(*bytes);
+  co_return learn::EarnedThreshold::Read(&in).value_or(learn::EarnedThreshold());
+}
+
 async::Task<base::Result<std::size_t>> ModelKeeper::PutProven(learn::ProvenModels proven, std::uint64_t seed) {
   CO_RETURN_IF_ERROR(CheckThatAllWasRead());
   ASSIGN_OR_CO_RETURN(std::string bytes, co_await worker_->Run([&] { return proven.Write(seed); }));
   const std::size_t size = bytes.size();
   CO_RETURN_IF_ERROR(co_await store_->PutSiteValue(std::string(kProvenName), std::move(bytes)));
   has_proven_ = true;
+  const auto removed = co_await store_->RemoveSiteValue(std::string(store::kRaisedThresholdName));
+  if (!removed && removed.error().code() != base::Errc::kNotFound) co_return base::Error(removed.error());
   co_return size;
+}
+
+async::Task<base::Result<>> ModelKeeper::PutRaisedThreshold(learn::EarnedThreshold earned) {
+  std::string bytes;
+  base::Encoder out(bytes);
+  earned.Write(&out);
+  return store_->PutSiteValue(std::string(store::kRaisedThresholdName), std::move(bytes));
 }
 
 base::Result<> ModelKeeper::CheckThatAllWasRead() const {

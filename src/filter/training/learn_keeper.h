@@ -43,10 +43,14 @@ class ModelKeeper {
   async::Task<base::Result<std::size_t>> PutProven(learn::ProvenModels proven, std::uint64_t seed);
   // Whether one of these two has succeeded since Load().
   bool has_proven() const { return has_proven_; }
+  // Saves the threshold and its record without the models, which a full volume refuses. Until the next PutProven(),
+  // LoadProven() returns it in place of the one that was saved with them. Errors: those of the store.
+  async::Task<base::Result<>> PutRaisedThreshold(learn::EarnedThreshold earned);
 
  private:
   async::Task<base::Result<std::optional<learn::Classifier>>> LoadKept();
   async::Task<base::Result<learn::ProvenModels>> ReadProven(std::uint64_t seed);
+  async::Task<std::optional<learn::EarnedThreshold>> ReadRaisedThreshold();
   base::Result<> CheckThatAllWasRead() const;
   async::Task<void> RemoveOldParts();
   std::string NameOfPart(std::uint32_t part) const;

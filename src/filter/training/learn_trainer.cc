@@ -92,7 +92,7 @@ async::Task<void> Trainer::Load() {
   const async::TaskLock::Held turn = co_await saving_.Take();
   world_.classifier->With([&kept](learn::Classifier& classifier) { std::swap(classifier, *kept); });
   unproven_ = 0;
-  is_proven_unsaved_ = is_record_unsaved_ = false;
+  is_proven_unsaved_ = is_record_unsaved_ = is_rise_unsaved_ = false;
   // What an older version has learned goes through the proof once, before the first mail.
   if (proven ? proven->NeedsNewProof() : classifier().HasEnoughLabels()) {
     base::Ignore(co_await Prove(classifier().proven()));
@@ -202,10 +202,16 @@ async::Task<void> Trainer::CountStranger(learn::StrangerVerdict verdict, bool is
   const bool has_risen = proven.earned.points() != classifier().proven().earned.points();
   world_.classifier->With([&proven](learn::Classifier& classifier) { classifier.Use(std::move(proven)); });
   is_record_unsaved_ = true;
-  if (!has_risen) co_return;
-  LogEarnedThreshold(classifier().proven().earned);
-  is_threshold_unpublished_ = true;
-  NoteProvenUnsaved();
+  // A rescue empties the record even while no threshold is in force, and the saved record would earn one again.
+  const bool is_rescue = !is_spam && verdict.is_by_earned_threshold;
+  if (!has_risen && !is_rescue) co_return;
+  is_rise_unsaved_ = true;
+  if (has_risen) is_threshold_unpublished_ = true;
+  NoteUnsaved(world_.clock->SteadyNow());
+  const async::TaskLock::Held turn = co_await saving_.Take();
+  // SaveNowAndThen() retries a save that has failed, and logs why.
+  base::Ignore(co_await SaveRaisedThreshold());
+  if (has_risen) LogEarnedThreshold(classifier().proven().earned);
 }
 
 async::Task<bool> Trainer::LearnImplicit(ImplicitLesson lesson) {
@@ -291,6 +297,7 @@ async::Task<base::Result<>> Trainer::Save() {
   if (!has_unsaved()) co_return base::Result<>();
   const std::uint64_t lessons = lessons_;
   const base::SteadyTime began = world_.clock->SteadyNow();
+  CO_RETURN_IF_ERROR(co_await SaveRaisedThreshold());
   // Load() takes enough labels without that value for an older version's, and tests their model on the reference alone.
   if (!keeper_.has_proven() && classifier().HasEnoughLabels()) CO_RETURN_IF_ERROR(co_await SaveProven());
   CO_RETURN_IF_ERROR(co_await SaveLearned());
@@ -301,16 +308,22 @@ async::Task<base::Result<>> Trainer::Save() {
   co_return base::Result<>();
 }
 
+async::Task<base::Result<>> Trainer::SaveRaisedThreshold() {
+  // The flag is cleared before the write, because another label may set it meanwhile.
+  if (!std::exchange(is_rise_unsaved_, false)) co_return base::Result<>();
+  auto saved = co_await keeper_.PutRaisedThreshold(classifier().proven().earned);
+  if (!saved) is_rise_unsaved_ = true;
+  co_return saved;
+}
+
 async::Task<base::Result<>> Trainer::SaveProven() {
   learn::ProvenModels proven = classifier().proven();
   // The first proof is still to come. Whoever loads this has lost the held-out labels for it.
   if (proven.latest.outcome == learn::Outcome::kTooFewLabels && classifier().HasEnoughLabels())
     proven.latest = {.outcome = learn::Outcome::kTooFewHeldOut, .time = world_.clock->WallNow()};
-  const std::optional<double> threshold = proven.earned.points();
   ASSIGN_OR_CO_RETURN(const std::size_t bytes, co_await keeper_.PutProven(std::move(proven), classifier().seed()));
   Count(world_.metrics.saved_bytes, bytes);
-  // A rescue may have ended the threshold during the write.
-  is_proven_unsaved_ = threshold != classifier().proven().earned.points();
+  is_proven_unsaved_ = false;
   co_return base::Result<>();
 }
 
@@ -434,7 +447,7 @@ async::Task<base::Result<>> Trainer::Adopt(std::string copy) {
   world_.classifier->With([&read](learn::Classifier& classifier) { std::swap(classifier, *read); });
   lessons_saved_ = lessons_;
   unproven_ = 0;
-  is_proven_unsaved_ = is_record_unsaved_ = false;
+  is_proven_unsaved_ = is_record_unsaved_ = is_rise_unsaved_ = false;
   co_return base::Result<>();
 }
 

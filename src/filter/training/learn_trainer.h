@@ -100,7 +100,7 @@ class Trainer final : public Labels {
   // reported mail like it.
   async::Task<bool> LearnImplicit(ImplicitLesson lesson);
   // Adds a label to the record of the earned threshold. Learn() does that by itself. If the threshold rises, that is in
-  // force here when it returns, and a moment later at the other nodes and in the volume.
+  // force here and saved when it returns, even on a full volume. The other nodes follow a moment later.
   async::Task<void> CountStranger(learn::StrangerVerdict verdict, bool is_spam);
   // Errors: of the store.
   async::Task<base::Result<>> Save();
@@ -136,6 +136,7 @@ class Trainer final : public Labels {
   bool TeachClassifier(const ImplicitLesson& lesson);
   void NoteLesson(base::SteadyTime saved_from);
   void NoteUnsaved(base::SteadyTime counts_from);
+  async::Task<base::Result<>> SaveRaisedThreshold();
   async::Task<base::Result<>> SaveProven();
   async::Task<base::Result<>> SaveLearned();
   // With `saving_`: runs the proof on `proven`, and puts the result in force. True: the model, the pause or the earned
@@ -165,6 +166,7 @@ class Trainer final : public Labels {
   bool is_proven_unsaved_ = false;
   // The record is stored with the models, which are large. So it waits for the next proof.
   bool is_record_unsaved_ = false;
+  bool is_rise_unsaved_ = false;  // A label has raised the threshold, or emptied its record.
   bool is_threshold_unpublished_ = false;
   std::uint64_t unproven_ = 0;  // Lessons since the last comparison.
   base::SteadyTime first_unproven_{};

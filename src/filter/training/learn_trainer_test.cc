@@ -12,6 +12,7 @@
 #include "filter/learn/testing.h"
 #include "filter/training/learn_sample.h"
 #include "mail/header/verdict_fields.h"
+#include "store/full_volume_testing.h"
 #include "store/testing.h"
 
 namespace filter {
@@ -285,34 +286,87 @@ std::string WithVerdict(const std::string& sent, double score, const std::string
          "Received: from x.test (x.test [192.0.2.1]) by mx.example.test; now\r\n" + sent;
 }
 
-TEST(Trainer, KeepsAnEarnedThresholdUntilARescue) {
-  School school({.proof_after_many = 3600s});
-  const auto label = [&school](const std::string& kept, Label kind) {
-    school.node().Run(school.teacher().Learn(kept, kind, kAlice));
-  };
-  const auto earned = [&school] { return school.classifier().proven().earned; };
-  const auto letter = [](std::uint32_t number) {
-    return "Subject: boats\r\n\r\nWe sail from pier " + std::to_string(number);
-  };
-  for (int i = 0; i < 20; ++i) label(WithVerdict(Campaign(i), 5.5), Label::kSpam);
-  for (std::uint32_t i = 1; i < learn::EarnedThreshold::kGoodMin; ++i) label(WithVerdict(letter(i), 0), Label::kGood);
-  label(WithVerdict(letter(1000), 0, "correspondent"), Label::kGood);
-  ASSERT_TRUE(school.node().Run(school.teacher().ProveAndSave()).has_value());
-  EXPECT_EQ(earned().points(), std::nullopt) << "a known sender's mail is no evidence";
-  label(WithVerdict(letter(1001), 0), Label::kGood);
-  school.Restart();
-  ASSERT_TRUE(school.node().Run(school.teacher().ProveAndSave()).has_value());
-  school.Kill();
-  ASSERT_EQ(earned().points(), 5.5);
+class TrainerThreshold : public testing::Test {
+ protected:
+  std::string NewLetter() { return "Subject: boats\r\n\r\nWe sail from pier " + std::to_string(++mails_); }
+  void Teach(const std::string& kept, Label label) { school_.node().Run(school_.teacher().Learn(kept, label, kAlice)); }
+  void TeachRecord(std::uint32_t good_count) {
+    for (int i = 0; i < 20; ++i) Teach(WithVerdict(Campaign(++mails_), 5.5), Label::kSpam);
+    for (std::uint32_t i = 0; i < good_count; ++i) Teach(WithVerdict(NewLetter(), 0), Label::kGood);
+  }
+  bool ProveAndSave() { return school_.node().Run(school_.teacher().ProveAndSave()).has_value(); }
+  void Earn() {
+    TeachRecord(learn::EarnedThreshold::kGoodMin);
+    ASSERT_TRUE(ProveAndSave());
+    ASSERT_EQ(points(), 5.5);
+  }
+  void Rescue() { Teach(WithVerdict(NewLetter(), 6, "earned_threshold"), Label::kGood); }
+  std::optional<double> points() const { return school_.classifier().proven().earned.points(); }
+  std::uint32_t good_in_record() const { return school_.classifier().proven().earned.EvidenceFor(5.5).good; }
 
-  label(WithVerdict(letter(1002), 6, "earned_threshold"), Label::kGood);
-  EXPECT_EQ(earned().points(), std::nullopt);
-  for (int i = 0; i < 60'000 && school.published().empty(); ++i) school.node().Run(async::Sleep(1ms));
-  ASSERT_EQ(school.published().size(), 1u);
-  EXPECT_EQ(learn::Classifier::Read(school.published().back())->proven().earned.points(), std::nullopt);
-  ASSERT_TRUE(school.node().Run(school.teacher().Save()).has_value());
-  school.Kill();
-  EXPECT_EQ(earned().points(), std::nullopt);
+  School school_{{.proof_after_many = 3600s}};
+  int mails_ = 0;
+};
+
+TEST_F(TrainerThreshold, IsEarnedFromStrangersAndKeptUntilARescue) {
+  TeachRecord(learn::EarnedThreshold::kGoodMin - 1);
+  Teach(WithVerdict(NewLetter(), 0, "correspondent"), Label::kGood);
+  ASSERT_TRUE(ProveAndSave());
+  EXPECT_EQ(points(), std::nullopt) << "a known sender's mail is no evidence";
+  Teach(WithVerdict(NewLetter(), 0), Label::kGood);
+  school_.Restart();
+  ASSERT_TRUE(ProveAndSave());
+  school_.Kill();
+  ASSERT_EQ(points(), 5.5);
+
+  Rescue();
+  EXPECT_EQ(points(), std::nullopt);
+  for (int i = 0; i < 60'000 && school_.published().empty(); ++i) school_.node().Run(async::Sleep(1ms));
+  ASSERT_EQ(school_.published().size(), 1u);
+  EXPECT_EQ(learn::Classifier::Read(school_.published().back())->proven().earned.points(), std::nullopt);
+  ASSERT_TRUE(school_.node().Run(school_.teacher().Save()).has_value());
+  school_.Kill();
+  EXPECT_EQ(points(), std::nullopt);
+}
+
+TEST_F(TrainerThreshold, StaysEndedAfterACrashRightAfterTheRescueAndCanBeEarnedAgain) {
+  ASSERT_NO_FATAL_FAILURE(Earn());
+  Rescue();
+  school_.Kill();
+  EXPECT_EQ(points(), std::nullopt);
+  EXPECT_EQ(good_in_record(), 0u);
+
+  ASSERT_NO_FATAL_FAILURE(Earn());
+  school_.Kill();
+  EXPECT_EQ(points(), 5.5);
+}
+
+TEST_F(TrainerThreshold, StaysEndedAfterARescueOnAFullVolume) {
+  ASSERT_NO_FATAL_FAILURE(Earn());
+  ASSERT_NO_FATAL_FAILURE(store::FillReserves(school_.node()));
+  Rescue();
+  school_.Restart();
+  EXPECT_EQ(points(), std::nullopt);
+  EXPECT_EQ(good_in_record(), 0u);
+}
+
+TEST_F(TrainerThreshold, KeepsItsRecordIfItRisesOnAFullVolume) {
+  ASSERT_NO_FATAL_FAILURE(Earn());
+  ASSERT_NO_FATAL_FAILURE(store::FillReserves(school_.node()));
+  for (int i = 0; i < 2; ++i) Teach(WithVerdict(NewLetter(), 7), Label::kGood);
+  school_.Restart();
+  EXPECT_EQ(points(), std::nullopt);
+  EXPECT_EQ(good_in_record(), learn::EarnedThreshold::kGoodMin + 2);
+}
+
+// The record would earn the threshold again with the next model.
+TEST_F(TrainerThreshold, LosesItsRecordToARescueWhileItIsNotInForce) {
+  ASSERT_NO_FATAL_FAILURE(Earn());
+  ASSERT_TRUE(school_.node().Run(school_.teacher().RollBack()).has_value());
+  ASSERT_EQ(points(), std::nullopt);
+  Rescue();
+  school_.Kill();
+  EXPECT_EQ(good_in_record(), 0u);
 }
 
 TEST(Trainer, ACrashBeforeTheFirstProofPutsNoUntestedModelInUse) {

@@ -8,6 +8,7 @@
 #include "store/log/apply.h"
 #include "store/log/entries.h"
 #include "store/mail_store.h"
+#include "store/raised_threshold.h"
 #include "store/site_table.h"
 #include "store/tombstone_rows.h"
 
@@ -162,6 +163,10 @@ bool MailStore::IsRemoval(std::uint8_t type, std::string_view meta) const {
     case EntryType::kChangeCollections: {
       ChangeCollectionsEntry entry;
       return DecodeEntry(meta, entry) && entry.IsRemoval();
+    }
+    case EntryType::kSiteValue: {
+      SiteValueEntry entry;
+      return DecodeEntry(meta, entry) && entry.name == kRaisedThresholdName;
     }
     default:
       return false;

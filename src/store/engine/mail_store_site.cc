@@ -8,6 +8,7 @@
 #include "store/engine/engine.h"
 #include "store/index/site_values.h"
 #include "store/mail_store.h"
+#include "store/raised_threshold.h"
 
 namespace store {
 
@@ -20,8 +21,8 @@ async::Task<base::Result<>> MailStore::PutSiteValue(std::string name, std::strin
     co_return base::Error(base::Errc::kLimit,
                           fmt::format("the value {} has more than {} MiB", name, kSiteValueBytesMax >> 20));
   }
-  // It can wait for room, unlike what makes some.
-  CO_RETURN_IF_ERROR(engine_->log().CheckRoom(mffs::Stream::kMailbox, value.size()));
+  // Any other value can wait for room, unlike what makes some.
+  if (name != kRaisedThresholdName) CO_RETURN_IF_ERROR(engine_->log().CheckRoom(mffs::Stream::kMailbox, value.size()));
   SiteValueEntry entry{.name = name, .put = base::SecureRandom64(), .bytes_max = kSiteBytesMax};
   // An empty value is one piece too.
   for (std::size_t at = 0; at == 0 || at < value.size(); at += kSitePieceBytes) {

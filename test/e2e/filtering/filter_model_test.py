@@ -12,6 +12,7 @@ from filtering.model_training import (BOATS, LOANS, SEMINARS, earn_threshold, le
                                       verdict_on)
 from fixtures.api_client import client_with_role
 from fixtures.cluster_case import PATIENCE, run_cluster_tests
+from fixtures.full_volume import fill_volume, heavy_mail
 from fixtures.organisation import ALICE, BOB, OrganisationCase
 from fixtures.posthorn_node import await_log, wait_until
 from made_texts import FOLDER, Text, read_texts
@@ -21,11 +22,11 @@ from cluster_nodes import ClusterNode, await_fronts, settle
 
 
 class ThresholdCase(OrganisationCase):
-    def start_with_earned_threshold(self) -> None:
+    def start_with_earned_threshold(self, volume_size: str = "512MiB") -> None:
         """A rule leaves the borderline mail just short of the usual threshold."""
         self.sent = 0
         rules = self.file("rules", "")
-        self.start(more=f'[filter]\nrules = "{rules}"\nsteps_off = ["reverse_dns", "spf", "dkim", "dmarc"]\n')
+        self.start(more=f'[filter]\nrules = "{rules}"\nsteps_off = ["reverse_dns", "spf", "dkim", "dmarc"]\n', volume_size=volume_size)
         earn_threshold(self.node)
         self.file("rules", f"less {5.5 - verdict_on(self.node, SEMINARS)['score']:.1f} From: {SEMINARS}\n")
         self.posthorn("reload")
@@ -58,6 +59,22 @@ class RestoredThresholdTest(ThresholdCase):
         self.restore_from_backup()
         self.assertIn("the site has earned no lower threshold", self.posthorn("filter", "model"))
         self.assertFalse(self.is_borderline_mail_in_junk(self.node, BOB))
+
+
+class FullVolumeTest(ThresholdCase):
+    def test_a_rescue_on_a_full_volume_outlasts_a_crash(self) -> None:
+        self.start_with_earned_threshold(volume_size="32MiB")
+        wait_until(lambda: self.is_borderline_mail_in_junk(self.node, ALICE), "the earned threshold")
+        fill_volume(self.node, BOB)
+        # The models of this test are so small that they could fit into the rest.
+        with self.imap(BOB) as client:
+            while client.append("INBOX", None, None, heavy_mail("small", 2000))[0] == "OK":
+                pass
+        self.rescue_first_mail(ALICE)
+        await_log(self.node, "filter_threshold_changed strangers_from=6.0")
+        self.node.kill()
+        self.node.start()
+        self.assertIn("the site has earned no lower threshold", self.posthorn("filter", "model"))
 
 
 class ModelTest(OrganisationCase):
@@ -198,6 +215,13 @@ class ModelInClusterTest(ThresholdCase):
         # Alice's own label would let her copy pass anyway.
         for node in self.nodes:
             wait_until(lambda: not self.is_borderline_mail_in_junk(node, BOB), f"the usual threshold at node {node.ip}", PATIENCE)
+
+        home = settle(self.nodes)
+        await_log(home, "filter_threshold_changed strangers_from=6.0")
+        fronts = self.without(self.nodes, home)
+        self.kill(home, fronts)
+        await_fronts(self.without(fronts, settle(fronts)))
+        self.assertIn("the site has earned no lower threshold", fronts[0].run("filter", "model").stdout)
 
 
 class ModelInConsoleTest(ConsoleCase):
