@@ -11,6 +11,7 @@
 
 #include "base/bytes.h"
 #include "base/utf8.h"
+#include "filter/attachments/program_in_archive.h"
 #include "filter/decoder/archive_listing.h"
 #include "filter/decoder/calendar_links.h"
 #include "filter/decoder/found_links.h"
@@ -223,19 +224,21 @@ async::Task<void> AttachmentWalk::Decode() {
 void AttachmentWalk::ReadListing(const decoder::Decoders::File& file, const Origin& origin) {
   const MailPart& part = *origin.part;
   const std::string lines = mail::ToUtf8(file.lines, {});
-  decoder::Archive archive = decoder::ParseListing(lines);
+  decoder::Listing archive = decoder::ParseListing(lines);
   if (archive.hides_names) NoteUnread(kUnreadableFile, origin);
   if (archive.hides_names || file.outcome != decoder::Outcome::kDecoded) parts_->NoteHiddenFiles(IndexOf(part));
   if (file.outcome > decoder::Outcome::kAborted) unread_.needs_retry = true;
   // A stream unpacks to "viewer.exe" if it is called "viewer.exe.xz". gunzip ignores the name that a stream has inside.
   const std::string name = mail::DecodeFileName(part.fields);
   const std::string_view stem = std::string_view(name).substr(0, name.rfind('.'));
-  const bool is_named_by_stem = archive.files.empty() || mail::FileNameEnding(name) == "gz";
+  const bool is_named_by_stem =
+      (archive.files.empty() && !decoder::HasSavedMailName(name)) || mail::FileNameEnding(name) == "gz";
   if (is_named_by_stem && decoder::MayBeUnlistable(stem)) parts_->NoteHiddenFiles(IndexOf(part));
   const FileKind of_stem = KindOfFile(stem, {});
   if (is_named_by_stem && (of_stem.is_program || of_stem.hides_files)) archive.files.push_back({.name = stem});
-  if (std::optional<FileKind> program = FindProgramIn(archive))
-    parts_->NotePackedProgram(IndexOf(part), *std::move(program));
+  std::optional<FileKind> program = FindProgramIn(archive);
+  if (!program && archive.program) program = ProgramInArchive(archive.program->empty() ? stem : *archive.program);
+  if (program) parts_->NotePackedProgram(IndexOf(part), *std::move(program));
 }
 
 void AttachmentWalk::Append(std::vector<learn::Url> links, const Origin& origin) {

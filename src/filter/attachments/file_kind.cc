@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 
 #include "filter/attachments/office_macros.h"
+#include "filter/attachments/program_in_archive.h"
 #include "filter/decoder/archive_listing.h"
-#include "filter/decoder/documents/compound_file.h"
-#include "mail/ascii.h"
+#include "filter/decoder/program_bytes.h"
 #include "mail/mime/file_name.h"
 
 namespace filter {
@@ -17,7 +17,6 @@ namespace {
 using namespace std::string_view_literals;
 
 // People in companies send each other macros and archives with a password, so these alone make no mail suspect.
-constexpr double kProgram = 5;
 constexpr double kDiskImage = 4;
 constexpr double kScript = 3.5;
 constexpr double kNotebook = 3;
@@ -32,15 +31,6 @@ struct Magic {
   std::string_view what;
 };
 constexpr auto kMagics = std::to_array<Magic>({
-    {0, "\177ELF"sv, "program_attached", kProgram, "is a Linux program"},
-    {0, "\xfe\xed\xfa\xce"sv, "program_attached", kProgram, "is a macOS program"},
-    {0, "\xfe\xed\xfa\xcf"sv, "program_attached", kProgram, "is a macOS program"},
-    {0, "\xce\xfa\xed\xfe"sv, "program_attached", kProgram, "is a macOS program"},
-    {0, "\xcf\xfa\xed\xfe"sv, "program_attached", kProgram, "is a macOS program"},
-    {0, "\xca\xfe\xba\xbe"sv, "program_attached", kProgram, "is a Java or macOS program"},
-    {0, "L\0\0\0\x01\x14\x02\0"sv, "program_attached", kProgram, "is a Windows shortcut"},
-    {0, "#@~^"sv, "program_attached", kProgram, "is an encoded script"},
-    {0, "ITSF\x03\0\0\0"sv, "program_attached", kProgram, "is a Windows help file, which may run programs"},
     // ECMA-119 §8.1: the first volume descriptor lies behind 16 sectors of 2 KiB. [MS-VHDX] 2.2.1.
     {32769, "CD001"sv, "disk_image_attached", kDiskImage, "is a disk image"},
     {0, "vhdxfile"sv, "disk_image_attached", kDiskImage, "is a disk image"},
@@ -55,8 +45,6 @@ constexpr std::string_view kRunNames =
     " ade adp apk application appref-ms appx appxbundle bat cab chm cmd com cpl diagcab diagcfg diagpkg exe hta ins "
     "isp jar jnlp js jse library-ms lnk mde mjs msc msi msix msixbundle msp mst pif ps1 reg scf scr sct search-ms "
     "searchconnector-ms settingcontent-ms shb url vb vbe vbs ws wsc wsf wsh xll ";
-// What people write programs in: whole folders of them are honest.
-constexpr std::string_view kSourceNames = " bat cmd com jar js mjs ps1 reg url vb ";
 constexpr std::string_view kDiskImageNames = " dmg img iso vhd vhdx ";
 constexpr std::string_view kMacroNames = " docm dotm potm ppam ppsm pptm sldm xlam xlsm xltm ";
 
@@ -64,32 +52,20 @@ bool IsAmong(std::string_view names, const std::string& ending) {
   return !ending.empty() && names.contains(' ' + ending + ' ');
 }
 
-bool IsWindowsProgram(std::string_view bytes) {
-  // Text may begin with "MZ" too, but its first bytes have no NUL.
-  constexpr std::size_t kDosHeaderBytes = 64;
-  return bytes.size() >= kDosHeaderBytes && bytes.starts_with("MZ") && bytes.substr(0, kDosHeaderBytes).contains('\0');
-}
-
-// [MS-CFB] with the class of Windows Installer's packages: {000C1084-0000-0000-C000-000000000046}.
-bool IsInstaller(std::string_view bytes) {
-  constexpr std::string_view kClass = "\x84\x10\x0c\0\0\0\0\0\xc0\0\0\0\0\0\0\x46"sv;
-  return decoder::IsCompoundFile(bytes) && bytes.contains(kClass);
-}
-
-// A page that runs as a program, whatever it is called.
-bool IsHtmlApplication(std::string_view bytes) {
-  constexpr std::size_t kHeadBytes = 4096;
-  return mail::LowerAscii(bytes.substr(0, kHeadBytes)).contains("<hta:application");
+// No folder exempts a script. A source tree or a saved web page cannot be told from a lure, because the sender chooses
+// every name in the archive.
+bool IsProgram(const decoder::ArchivedFile& file) {
+  const std::string ending = mail::FileNameEnding(file.name);
+  const bool is_judged_by_bytes = decoder::MayBeNamedAfterDomain(file.name) && !file.is_encrypted;
+  if ((IsAmong(kRunNames, ending) && !is_judged_by_bytes) || IsAmong(kDiskImageNames, ending)) return true;
+  constexpr std::size_t kSniffedBytes = 512;
+  return !file.is_encrypted && !file.packed.empty() && decoder::HasProgramBytes(decoder::Unpack(file, kSniffedBytes));
 }
 
 FileKind KindOfEntry(const decoder::ArchivedFile& file) {
-  const std::string ending = mail::FileNameEnding(file.name);
-  const bool is_in_folder = file.name.find_first_of("/\\") != std::string_view::npos;
-  const bool runs = IsAmong(kRunNames, ending) || IsAmong(kDiskImageNames, ending);
-  if (runs && !(is_in_folder && IsAmong(kSourceNames, ending))) {
-    return {"program_in_archive", kProgram, fmt::format("has \"{}\" in it", file.name), true};
-  }
+  if (IsProgram(file)) return ProgramInArchive(file.name);
   if (file.is_encrypted) return {"encrypted_archive", kPackedAgain, "has a password"};
+  const bool is_in_folder = file.name.find_first_of("/\\") != std::string_view::npos;
   if (!is_in_folder && decoder::HasArchiveName(file.name)) {
     return {"archive_in_archive", kPackedAgain, fmt::format("has \"{}\" in it", file.name)};
   }
@@ -108,13 +84,13 @@ FileKind KindOfArchive(const decoder::Archive& archive) {
 }
 
 FileKind KindByBytes(std::string_view bytes) {
+  if (const std::string_view what = decoder::DescribeProgram(bytes); !what.empty())
+    return {"program_attached", kPointsOfProgram, std::string(what), true};
   for (const Magic& magic : kMagics) {
     if (bytes.size() <= magic.offset || !bytes.substr(magic.offset).starts_with(magic.bytes)) continue;
-    return {magic.reason, magic.points, std::string(magic.what), magic.points == kProgram, magic.points == kDiskImage};
+    return {magic.reason, magic.points, std::string(magic.what), /*is_program=*/false, magic.points == kDiskImage};
   }
-  if (IsWindowsProgram(bytes)) return {"program_attached", kProgram, "is a Windows program", true};
-  if (IsInstaller(bytes)) return {"program_attached", kProgram, "installs a Windows program", true};
-  if (IsHtmlApplication(bytes)) return {"script_attached", kScript, "is a page that runs as a program", true};
+  if (decoder::IsHtmlApplication(bytes)) return {"script_attached", kScript, "is a page that runs as a program", true};
   if (HasOldMacros(bytes)) return {"macros_attached", kMacros, "has macros"};
   if (const auto archive = decoder::ReadArchive(bytes)) return KindOfArchive(*archive);
   return {};
@@ -122,8 +98,8 @@ FileKind KindByBytes(std::string_view bytes) {
 
 FileKind KindByName(std::string_view name) {
   const std::string ending = mail::FileNameEnding(name);
-  // Harmless files are named after a domain or a Content-ID. A real program of that name is found by its bytes.
-  if (IsAmong(kRunNames, ending)) return {"script_attached", kScript, "would run", ending != "com"};
+  if (IsAmong(kRunNames, ending))
+    return {"script_attached", kScript, "would run", !decoder::MayBeNamedAfterDomain(name)};
   if (IsAmong(kDiskImageNames, ending)) {
     return {.reason = "disk_image_attached", .points = kDiskImage, .what = "is a disk image", .hides_files = true};
   }

@@ -137,7 +137,6 @@ TEST(FileKind, OfAnArchiveIsThatOfItsWorstFile) {
       {Zip({{.name = "a.txt"}, {.name = "bill.pdf.lnk"}}), "program_in_archive", "has \"bill.pdf.lnk\" in it"},
       {Zip({{.name = "a.txt", .size_follows = true}, {.name = "b.iso"}}), "program_in_archive", "has \"b.iso\" in it"},
       {Zip({{.name = "bills/"}, {.name = "bills/may.scr"}}), "program_in_archive", "has \"bills/may.scr\" in it"},
-      {Zip({{.name = "tool/src/index.js"}}), "", ""},
       {Zip({{.name = "xl/vbaProject.bin"}, {.name = "a.exe"}}), "program_in_archive", "has \"a.exe\" in it"},
       {Zip({{.name = "a.txt", .is_encrypted = true}}), "encrypted_archive", "has a password"},
       {Zip({{.name = "a.exe", .is_encrypted = true}}), "program_in_archive", "has \"a.exe\" in it"},
@@ -158,6 +157,40 @@ TEST(FileKind, OfAnArchiveIsThatOfItsWorstFile) {
     EXPECT_EQ(kind.reason, row.reason) << row.what;
     EXPECT_EQ(kind.what, row.what);
   }
+}
+
+TEST(FileKind, IsAProgramInAnyFolderOfAnArchiveIfItIsOneOutside) {
+  const std::string windows_program = "MZ" + std::string(100, '\0');
+  const struct {
+    std::string name;
+    std::string bytes;
+    bool is_program;
+  } rows[] = {
+      {"bill.js", "text", true},     {"bill.bat", "text", true},          {"bill.cmd", "text", true},
+      {"bill.ps1", "text", true},    {"bill.jar", "text", true},          {"bill.url", "text", true},
+      {"bill.sh", "text", false},    {"bill.py", "text", false},          {"example.com", "text", false},
+      {"bill", "\177ELF\2\1", true}, {"bill.com", windows_program, true}, {"bill.pdf", windows_program, true},
+  };
+  for (const auto& [name, bytes, is_program] : rows) {
+    EXPECT_EQ(KindOfFile(name, bytes).is_program, is_program) << name;
+    for (const std::string folder : {"", "Bills/", "tool/src/lib/", "page_files\\"}) {
+      const std::string zip = Zip({{.name = folder + name, .data = bytes, .is_deflated = true}});
+      EXPECT_EQ(KindOfFile("bills.zip", zip).is_program, is_program) << folder << name;
+    }
+  }
+}
+
+TEST(FileKind, IsAProgramByItsNameAloneBehindAPassword) {
+  for (const std::string name : {"Bills/bill.js", "Bills/bill.com"}) {
+    EXPECT_TRUE(KindOfFile("bills.zip", Zip({{.name = name, .is_encrypted = true}})).is_program) << name;
+  }
+}
+
+TEST(FileKind, HidesFilesInAFormatThatIsNotListed) {
+  EXPECT_TRUE(KindOfFile("bills.wim", "MSWIM\0\0\0"s).hides_files);
+  EXPECT_TRUE(KindOfFile("bills.cpio", "070701").hides_files);
+  EXPECT_TRUE(KindOfFile("bill.eml", "PK: a header that passes for ZIP\r\n").hides_files);
+  EXPECT_FALSE(KindOfFile("bill.eml", "From: ann@remote.test\r\n").hides_files);
 }
 
 TEST(FileKind, IsKnownByTheNameWhereTheBytesSayNothing) {

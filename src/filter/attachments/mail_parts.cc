@@ -58,7 +58,7 @@ void MailParts::OnPart(const mail::EntityWalk::Entity& entity, const mail::MimeP
   if (!all_.empty() && mail::MayBeWrapper(all_.back().fields)) ShortenLast();
   if (!all_.empty()) earlier_bytes_ += std::min(all_.back().bytes.size(), BeginningBytes());
   all_.push_back({.fields = fields, .has_parts = entity.has_parts, .is_enclosed = entity.is_enclosed});
-  if (fields.subtype.contains("zip") || decoder::HasArchiveName(mail::DecodeFileName(fields)))
+  if (fields.subtype.contains("zip") || decoder::HasContainerName(mail::DecodeFileName(fields)))
     archive_ending_.emplace();
 }
 
@@ -96,11 +96,9 @@ void MailParts::EndPart() {
   MailPart& part = all_.back();
   part.needs_listing = part.needs_listing || decoder::NeedsListing(part.bytes);
   if (!archive_ending_) return;
-  const decoder::Archive zip = decoder::ReadZipEnding(*archive_ending_);
-  part.packed_program = FindProgramIn(zip);
-  const bool has_more =
-      zip.hides_names || std::ranges::any_of(zip.files, decoder::HasArchiveName, &decoder::ArchivedFile::name);
-  if (has_more && !part.packed_program && !part.bytes.empty()) part.needs_listing = true;
+  part.packed_program = FindProgramIn(decoder::ReadZipEnding(*archive_ending_));
+  // Harmless names do not settle it, because only a decoder sees the first bytes of every file.
+  if (!part.packed_program && !part.bytes.empty()) part.needs_listing = true;
   archive_ending_.reset();
   ShortenLast();
 }

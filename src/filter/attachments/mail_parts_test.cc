@@ -59,6 +59,22 @@ TEST(MailParts, KeepsALargeArchiveWholeBehindLargeDocuments) {
   EXPECT_FALSE(mail.parts.all().at(2).is_cut);
 }
 
+TEST(MailParts, KeepsAPlainZipAndASavedMailWholeForTheDecoder) {
+  namespace wrapping = mail::wrapping;
+  const std::string filler(100'000, 'x');
+  const std::string zip = "PK\x03\x04" + filler + "PK\x01\x02" + std::string(42, '\0') + "PK\x05\x06" +
+                          std::string(8, '\0') + '\x2e' + std::string(9, '\0');
+  for (const auto& [name, bytes] : {std::pair("a.zip", zip), std::pair("a.eml", "Subject: a\r\n\r\n" + filler)}) {
+    DocumentMemory memory;
+    Mail mail;
+    mail.parts.KeepDocuments(&memory, &kOnlyPdfs);
+    mail.Read(wrapping::Part(std::string("application/octet-stream; name=") + name, bytes));
+    mail.EndReading();
+    EXPECT_TRUE(mail.parts.all().front().needs_listing) << name;
+    EXPECT_FALSE(mail.parts.all().front().is_cut) << name;
+  }
+}
+
 Mail MailWithWrappedProgram(DocumentMemory* memory) {
   namespace wrapping = mail::wrapping;
   const std::string files = wrapping::File("a.doc", std::string(1u << 20, 'x')) + wrapping::File("run.exe", "MZ");

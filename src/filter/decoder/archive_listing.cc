@@ -3,14 +3,16 @@
 #include <algorithm>
 #include <array>
 #include <memory>
-#include <optional>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include <archive.h>
 #include <archive_entry.h>
 
+#include "filter/decoder/program_bytes.h"
 #include "mail/mime/file_name.h"
+#include "mail/wrappers/unpacking_visitor.h"
 
 namespace filter::decoder {
 namespace {
@@ -19,8 +21,11 @@ using namespace std::string_view_literals;
 
 constexpr char kEncryptedLine = 'e';
 constexpr char kPlainLine = '-';
+constexpr char kProgramLine = '!';
 constexpr std::string_view kHiddenNamesLine = "?";
 constexpr int kArchiveDepthMax = 4;
+constexpr std::size_t kEntryBeginningBytes = 8u << 10;
+constexpr auto kUnlistableEndings = std::to_array<std::string_view>({"ace", "arj", "cpio", "rar", "swm", "wim", "xar"});
 
 using ArchiveReader = std::unique_ptr<::archive, int (*)(::archive*)>;
 
@@ -41,22 +46,29 @@ ArchiveReader MakeArchiveReader() {
 std::string NameOfEntry(archive_entry* entry) {
   const char* name = archive_entry_pathname_utf8(entry);
   if (name == nullptr) name = archive_entry_pathname(entry);
-  std::string text = name == nullptr ? "" : name;
-  std::ranges::replace(text, '\n', ' ');
+  const std::string text = name == nullptr ? "" : name;
   return text.starts_with("./") ? text.substr(2) : text;
 }
 
-std::optional<std::string> ReadBytesOfEntry(::archive* reader) {
+std::string FolderOf(const std::string& path) {
+  return path.substr(0, path.rfind('/') + 1);
+}
+
+// Appends bytes of the present entry until that ends or `bytes` has `size_max`. Returns false if they are unreadable.
+bool ReadBytesOfEntry(::archive* reader, std::size_t size_max, std::string* bytes) {
   constexpr std::size_t kStepBytes = 64u << 10;
-  std::string bytes;
-  for (;;) {
-    const std::size_t size = bytes.size();
-    bytes.resize(size + kStepBytes);
-    const la_ssize_t added = archive_read_data(reader, bytes.data() + size, kStepBytes);
-    if (added < 0) return std::nullopt;
-    bytes.resize(size + static_cast<std::size_t>(added));
-    if (added == 0) return bytes;
+  while (bytes->size() < size_max) {
+    const std::size_t size = bytes->size();
+    bytes->resize(std::min(size + kStepBytes, size_max));
+    const la_ssize_t added = archive_read_data(reader, bytes->data() + size, bytes->size() - size);
+    bytes->resize(size + static_cast<std::size_t>(std::max<la_ssize_t>(added, 0)));
+    if (added <= 0) return added == 0;
   }
+  return true;
+}
+
+bool HasArchiveBytes(std::string_view beginning) {
+  return beginning.starts_with("PK") || NeedsListing(beginning);
 }
 
 // Whether the reader has failed because the archive is cut off within a file. 7z is read from its end.
@@ -71,15 +83,66 @@ bool EndsInZipHeader(::archive* reader, std::string_view file) {
          std::ssize(file) - archive_filter_bytes(reader, -1) < kHeaderBytesMax;
 }
 
-// Collects the lines of an archive and of the archives in it.
+// Collects the parts of a saved mail, each with its name and its decoded body.
+class SavedMailFiles final : public mail::PartVisitor {
+ public:
+  struct File {
+    std::string name;
+    std::string bytes{};
+  };
+
+  void OnPart(const mail::EntityWalk::Entity& entity, const mail::MimePart& fields) override {
+    if (!entity.has_parts) all_.push_back({.name = mail::DecodeFileName(fields)});
+  }
+  bool WantsBody() const override { return true; }
+  void OnBody(std::string_view bytes) override { all_.back().bytes += bytes; }
+  const std::vector<File>& all() const { return all_; }
+
+ private:
+  std::vector<File> all_;
+};
+
+// Collects the lines of an archive or a saved mail, and of those in it. The private functions return whether all files
+// were checked. Their `path` is that of an inner file, and empty for the outermost.
 class ArchiveLister {
  public:
-  // `path` is that of an inner archive, and empty for the outermost. Returns whether all names were read.
+  // libarchive lists more than it can unpack, and may lose the remaining names when it tries. A program under a
+  // harmless name does not run at a double click, so a second pass does without the bytes of such files.
+  std::string List(std::string_view file) {
+    if (Add(file, {}, 1)) return lines_;
+    sniffs_all_files_ = false;
+    return Add(file, {}, 1) ? lines_ : lines_ + std::string(kHiddenNamesLine) + '\n';
+  }
+
+ private:
   bool Add(std::string_view file, const std::string& path, int depth) {
+    if (depth > kArchiveDepthMax) return false;
+    // A mail has no magic number, and the same bytes can be a ZIP archive too, which is read from its end.
+    const bool is_mail_complete = HasArchiveBytes(file) || AddSavedMail(file, path, depth);
+    return AddArchive(file, path, depth) && is_mail_complete;
+  }
+
+  bool AddSavedMail(std::string_view file, const std::string& path, int depth) {
+    SavedMailFiles files;
+    mail::WrapperOpener opener;
+    mail::UnpackingVisitor unpacker(&files, &opener);
+    mail::PartStream stream(mail::kWrappedLimits.depth_max);
+    stream.Add(file, &unpacker);
+    stream.Finish(&unpacker);
+    unpacker.EndPart();
+    bool is_complete = stream.is_exact() && unpacker.is_exact();
+    for (const auto& [name, bytes] : files.all()) {
+      const std::string inner_path = FolderOf(path) + name;
+      if (!name.empty()) AddName(inner_path, /*is_encrypted=*/false);
+      AddIfProgram(inner_path, bytes);
+      if (IsContainer(name, bytes)) is_complete = AddInner(bytes, inner_path, depth) && is_complete;
+    }
+    return is_complete;
+  }
+
+  bool AddArchive(std::string_view file, const std::string& path, int depth) {
     const ArchiveReader reader = MakeArchiveReader();
     if (archive_read_open_memory(reader.get(), file.data(), file.size()) != ARCHIVE_OK) return false;
-    const std::string folder = path.substr(0, path.rfind('/') + 1);
-    const std::string stem = path.substr(0, path.rfind('.'));  // What a compressed stream unpacks to.
     bool is_complete = true;
     for (;;) {
       archive_entry* entry = nullptr;
@@ -87,32 +150,59 @@ class ArchiveLister {
       if (status == ARCHIVE_EOF) return is_complete;
       if (status < ARCHIVE_WARN || status == ARCHIVE_RETRY) return is_complete && EndsInZipHeader(reader.get(), file);
       const std::string name = NameOfEntry(entry);
-      const bool is_stream = archive_format(reader.get()) == ARCHIVE_FORMAT_RAW;
-      if (is_stream && !stem.empty()) AddLine(stem, /*is_encrypted=*/false);
-      if (is_stream && MayBeUnlistable(stem)) return false;
-      if (is_stream && name == "data") return true;  // libarchive's name for a stream that has none.
+      if (archive_format(reader.get()) == ARCHIVE_FORMAT_RAW) return AddStream(reader.get(), name, path, depth);
       if (archive_entry_filetype(entry) == AE_IFDIR) continue;
-      AddLine(folder + name, archive_entry_is_encrypted(entry) != 0);
-      if (HasArchiveName(name)) is_complete = AddInner(reader.get(), folder + name, depth + 1) && is_complete;
-      if (is_stream) return is_complete;
+      AddName(FolderOf(path) + name, archive_entry_is_encrypted(entry) != 0);
+      is_complete = AddContent(reader.get(), FolderOf(path) + name, depth) && is_complete;
       // A bounce may quote only the beginning of an archive. No file can follow the one in which the bytes end.
       if (archive_read_data_skip(reader.get()) < ARCHIVE_WARN) return is_complete && EndsInFile(reader.get(), file);
     }
   }
-  const std::string& lines() const { return lines_; }
 
- private:
-  bool AddInner(::archive* outer, const std::string& path, int depth) {
-    const std::optional<std::string> file = depth > kArchiveDepthMax ? std::nullopt : ReadBytesOfEntry(outer);
-    return file && !IsUnlistable(path, *file) && Add(*file, path, depth);
+  bool AddStream(::archive* reader, const std::string& name, const std::string& path, int depth) {
+    if (archive_filter_code(reader, 0) == ARCHIVE_FILTER_NONE) return true;  // The file is not compressed at all.
+    const std::string stem = path.substr(0, path.rfind('.'));                // What the stream unpacks to.
+    if (!stem.empty()) AddName(stem, /*is_encrypted=*/false);
+    if (MayBeUnlistable(stem)) return false;
+    if (name == "data") return AddContent(reader, stem, depth);  // libarchive's name for a stream that has none.
+    AddName(FolderOf(path) + name, /*is_encrypted=*/false);
+    return AddContent(reader, FolderOf(path) + name, depth);
   }
-  void AddLine(const std::string& name, bool is_encrypted) {
-    if (listed_.emplace(mail::FileNameEnding(name), name.contains('/')).second)
-      lines_ += (is_encrypted ? kEncryptedLine : kPlainLine) + name + '\n';
+
+  // Checks the bytes of the reader's present entry.
+  bool AddContent(::archive* reader, const std::string& path, int depth) {
+    if (!sniffs_all_files_ && !HasContainerName(path) && !MayBeNamedAfterDomain(path)) return true;
+    std::string bytes;
+    if (!ReadBytesOfEntry(reader, kEntryBeginningBytes, &bytes)) return false;
+    AddIfProgram(path, bytes);
+    if (!IsContainer(path, bytes)) return true;
+    const bool is_read = bytes.size() < kEntryBeginningBytes || ReadBytesOfEntry(reader, bytes.max_size(), &bytes);
+    return is_read && AddInner(bytes, path, depth);
+  }
+
+  bool AddInner(std::string_view file, const std::string& path, int outer_depth) {
+    return !IsUnlistable(path, file) && Add(file, path, outer_depth + 1);
+  }
+  bool IsContainer(std::string_view name, std::string_view beginning) const {
+    return HasContainerName(name) || (sniffs_all_files_ && HasArchiveBytes(beginning));
+  }
+  void AddName(const std::string& name, bool is_encrypted) {
+    if (endings_.insert(mail::FileNameEnding(name)).second) AddLine(is_encrypted ? kEncryptedLine : kPlainLine, name);
+  }
+  void AddIfProgram(const std::string& name, std::string_view beginning) {
+    if (has_program_ || !HasProgramBytes(beginning)) return;
+    has_program_ = true;
+    AddLine(kProgramLine, name);
+  }
+  void AddLine(char kind, std::string name) {
+    std::ranges::replace(name, '\n', ' ');
+    lines_ += kind + name + '\n';
   }
 
   std::string lines_;
-  std::set<std::pair<std::string, bool>> listed_;
+  std::set<std::string> endings_;
+  bool has_program_ = false;
+  bool sniffs_all_files_ = true;
 };
 
 }  // namespace
@@ -134,33 +224,46 @@ bool NeedsListing(std::string_view beginning) {
 }
 
 bool HasArchiveName(std::string_view name) {
-  constexpr auto kEndings =
-      std::to_array<std::string_view>({"7z", "ace", "arj", "bz2", "gz", "lha", "lzh", "rar", "tar", "tbz2", "tgz",
-                                       "txz", "xz", "z", "zip", "zipx", "zst"});
-  return std::ranges::count(kEndings, mail::FileNameEnding(name)) > 0;
+  constexpr auto kEndings = std::to_array<std::string_view>(
+      {"7z", "bz2", "gz", "lha", "lzh", "tar", "tbz2", "tgz", "txz", "xz", "z", "zip", "zipx", "zst"});
+  const std::string ending = mail::FileNameEnding(name);
+  return std::ranges::count(kEndings, ending) > 0 || std::ranges::count(kUnlistableEndings, ending) > 0;
+}
+
+bool HasSavedMailName(std::string_view name) {
+  return mail::FileNameEnding(name) == "eml";
+}
+
+bool HasContainerName(std::string_view name) {
+  return HasArchiveName(name) || HasSavedMailName(name);
+}
+
+bool MayBeNamedAfterDomain(std::string_view name) {
+  return mail::FileNameEnding(name) == "com";
 }
 
 bool MayBeUnlistable(std::string_view name) {
-  const std::string ending = mail::FileNameEnding(name);
-  return ending == "ace" || ending == "arj" || ending == "rar";
+  return HasSavedMailName(name) || std::ranges::count(kUnlistableEndings, mail::FileNameEnding(name)) > 0;
 }
 
 bool IsUnlistable(std::string_view name, std::string_view beginning) {
-  return MayBeUnlistable(name) && !beginning.empty() && !beginning.starts_with("PK") && !NeedsListing(beginning);
+  if (HasSavedMailName(name)) return HasArchiveBytes(beginning);
+  return MayBeUnlistable(name) && !beginning.empty() && !HasArchiveBytes(beginning);
 }
 
 std::string ListArchive(std::string_view file) {
-  ArchiveLister lister;
-  const bool is_complete = lister.Add(file, {}, 1);
-  return is_complete ? lister.lines() : lister.lines() + std::string(kHiddenNamesLine) + '\n';
+  return ArchiveLister().List(file);
 }
 
-Archive ParseListing(std::string_view lines) {
-  Archive listing;
+Listing ParseListing(std::string_view lines) {
+  Listing listing;
   for (std::size_t end = lines.find('\n'); end != std::string_view::npos; end = lines.find('\n')) {
     if (lines.substr(0, end) == kHiddenNamesLine) listing.hides_names = true;
-    if (end > 1)
+    if (lines[0] == kProgramLine) {
+      listing.program = lines.substr(1, end - 1);
+    } else if (end > 1) {
       listing.files.push_back({.name = lines.substr(1, end - 1), .is_encrypted = lines[0] == kEncryptedLine});
+    }
     lines.remove_prefix(end + 1);
   }
   return listing;

@@ -7,6 +7,8 @@
 #include <archive_entry.h>
 #include <gtest/gtest.h>
 
+#include "base/base64.h"
+
 namespace filter::decoder {
 namespace {
 
@@ -43,7 +45,7 @@ TEST(ArchiveListing, NamesTheFirstFileOfEachKindHoweverManyComeBefore) {
         std::pair(ARCHIVE_FORMAT_TAR_PAX_RESTRICTED, ARCHIVE_FILTER_XZ)}) {
     const std::string file = PackedBy(format, filter, names);
     EXPECT_TRUE(NeedsListing(file)) << format;
-    EXPECT_EQ(ListArchive(file), "-scan0.jpg\n-tools/run.bat\n-start.bat\n-viewer.exe\n") << format;
+    EXPECT_EQ(ListArchive(file), "-scan0.jpg\n-tools/run.bat\n-viewer.exe\n") << format;
   }
 }
 
@@ -80,6 +82,46 @@ TEST(ArchiveListing, OpensInnerArchivesUpToFourLevels) {
             "-a.exe.xz\n-a.exe\n");
   EXPECT_TRUE(
       ParseListing(ListArchive(PackedBy(ARCHIVE_FORMAT_ZIP, ARCHIVE_FILTER_NONE, {"a.arj.xz"}, stream))).hides_names);
+}
+
+std::string ZipOf(const std::string& name, const std::string& content) {
+  return PackedBy(ARCHIVE_FORMAT_ZIP, ARCHIVE_FILTER_NONE, {name}, content);
+}
+
+std::string SavedMailWith(const std::string& name, const std::string& content) {
+  return "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\r\nHello\r\n--b\r\n"
+         "Content-Type: application/octet-stream; name=" +
+         name + "\r\nContent-Transfer-Encoding: base64\r\n\r\n" + base::EncodeBase64(content) + "\r\n--b--\r\n";
+}
+
+TEST(ArchiveListing, KnowsProgramsAndInnerArchivesByTheirFirstBytes) {
+  const std::string program = "MZ" + std::string(100, '\0');
+  EXPECT_EQ(ListArchive(ZipOf("bill.pdf", program)), "-bill.pdf\n!bill.pdf\n");
+  EXPECT_EQ(ListArchive(PackedBy(ARCHIVE_FORMAT_7ZIP, ARCHIVE_FILTER_NONE, {"a/bill"}, program)), "-a/bill\n!a/bill\n");
+  EXPECT_EQ(ListArchive(PackedBy(ARCHIVE_FORMAT_TAR_USTAR, ARCHIVE_FILTER_GZIP, {"a"}, "\177ELF\2")), "-a\n!a\n");
+  EXPECT_EQ(ListArchive(PackedBy(ARCHIVE_FORMAT_RAW, ARCHIVE_FILTER_XZ, {"a"}, program)), "!\n");
+  EXPECT_EQ(ListArchive(ZipOf("inner.dat", ZipOf("bill.exe", "text"))), "-inner.dat\n-bill.exe\n");
+}
+
+TEST(ArchiveListing, NeedsTheBytesOfAFileOnlyIfItsNameLeavesADoubt) {
+  const auto with_unknown_method = [](const std::string& name) {
+    std::string zip = ZipOf(name, "text");
+    zip[8] = zip[zip.find("PK\x01\x02") + 10] = 9;  // Deflate64, which libarchive lacks.
+    return zip;
+  };
+  EXPECT_EQ(ListArchive(with_unknown_method("bill.pdf")), "-bill.pdf\n");
+  EXPECT_EQ(ListArchive(with_unknown_method("bill.com")), "-bill.com\n?\n");
+  EXPECT_EQ(ListArchive(with_unknown_method("bill.eml")), "-bill.eml\n?\n");
+  EXPECT_EQ(ListArchive(ZipOf("notes.txt", "Rar!\x1a\x07 is how such archives begin")), "-notes.txt\n");
+}
+
+TEST(ArchiveListing, NamesTheFilesOfASavedMail) {
+  EXPECT_EQ(ListArchive(SavedMailWith("bill.exe", "text")), "-bill.exe\n");
+  EXPECT_EQ(ListArchive(SavedMailWith("bill.pdf", "\177ELF\2")), "-bill.pdf\n!bill.pdf\n");
+  EXPECT_EQ(ListArchive(SavedMailWith("a.zip", ZipOf("bill.js", "text"))), "-a.zip\n-bill.js\n");
+  EXPECT_EQ(ListArchive(ZipOf("a.eml", SavedMailWith("bill.exe", "text"))), "-a.eml\n-bill.exe\n");
+  EXPECT_EQ(ListArchive(ZipOf("About Node.js.eml", "Subject: About Node.js\r\n\r\nHello")), "-About Node.js.eml\n");
+  EXPECT_EQ(ListArchive(SavedMailWith("a.wim", "MSWIM")), "-a.wim\n?\n");
 }
 
 TEST(ArchiveListing, ParsesOnlyWholeLines) {

@@ -119,7 +119,7 @@ TEST(AttachmentStep, KnowsProgramsByTheirBytesAndScriptsByTheirNames) {
       {"google.com!example.org!1!2.xml", "x", ""},
       {"photos.zip", Zip("photo.jpg"), ""},
       {"photos.zip", Zip("photo.jpg") + Zip("photo.jpg .scr"), "program_in_archive"},
-      {"lib.jar.zip", Zip("org/a/tool.js"), ""},
+      {"lib.jar.zip", Zip("org/a/tool.js"), "program_in_archive"},
       {"broken.zip", Zip("photo.exe").substr(0, 20), ""},
   };
   for (const auto& row : rows) {
@@ -164,7 +164,7 @@ TEST(AttachmentStep, FindsAProgramAnywhereInAZip) {
       {"in ZIP64", ZipWithDirectory({{"a.jpg", photo}, {"invoice.exe", "MZ"}}, true), true},
       {"behind many files", ZipWithDirectory(many), true},
       {"only photos", ZipWithDirectory({{"a.jpg", photo}, {"b.jpg", photo}}), false},
-      {"sources", ZipWithDirectory({{"a.jpg", photo}, {"src/a.js", "x"}, {"lib/a.jar", library}}), false},
+      {"sources", ZipWithDirectory({{"a.jpg", photo}, {"src/a.js", "x"}, {"lib/a.jar", library}}), true},
   };
   for (const auto& [what, bytes, has_program] : rows) {
     const Findings found = Look(AttachmentStep(), MailOf(Attachment("files.zip", bytes)));

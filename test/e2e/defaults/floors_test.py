@@ -160,6 +160,21 @@ class LargeArchives(unittest.TestCase):
                     expected = r'(?s)class suspect.*has "(old/)?viewer.exe" in it' if last == "viewer.exe" else "class (normal|known)"
                     self.assertRegex(site.run("trace", "--subject", subject).stdout, expected)
 
+    def test_programs_are_found_in_saved_mail_and_by_their_bytes(self) -> None:
+        site = self.enterContext(DefaultSite())
+        program = b"MZ" + bytes(73)
+        cases = {
+            "About Node.js.eml": (message("Question").encode(), "class (normal|known)"),
+            "zones.zip": (zip_of({"zones/example.com": b"text"}), "class (normal|known)"),
+            "bill.eml": (with_program("Bill").encode(), 'class suspect.*has "viewer.exe" in it'),
+            "scans.zip": (zip_of({"scan.jpg": bytes(100_000), "a/bill.pdf": program}), 'class suspect.*has "a/bill.pdf" in it'),
+            "bill.xz": (lzma.compress(program), 'class suspect.*has "bill" in it'),
+        }
+        for name, (content, expected) in cases.items():
+            with self.subTest(name):
+                site.receive(with_files(name, {name: content}))
+                self.assertRegex(site.run("trace", "--subject", name).stdout, "(?s)" + expected)
+
 
 class ClosedLists(unittest.TestCase):
     def test_a_post_needs_a_verified_author_whenever_the_filter_runs(self):
