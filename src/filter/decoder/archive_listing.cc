@@ -25,6 +25,9 @@ constexpr char kProgramLine = '!';
 constexpr std::string_view kHiddenNamesLine = "?";
 constexpr int kArchiveDepthMax = 4;
 constexpr std::size_t kEntryBeginningBytes = 8u << 10;
+constexpr std::string_view kMagicOf7z = "7z\xbc\xaf\x27\x1c";
+// The first bytes of a file in a 7z archive cost unpacking all files before it, at about 10 MB a second.
+constexpr std::size_t kSniffed7zBytesMax = 8u << 20;
 constexpr auto kUnlistableEndings = std::to_array<std::string_view>({"ace", "arj", "cpio", "rar", "swm", "wim", "xar"});
 
 using ArchiveReader = std::unique_ptr<::archive, int (*)(::archive*)>;
@@ -109,7 +112,8 @@ class ArchiveLister {
   // libarchive lists more than it can unpack, and may lose the remaining names when it tries. A program under a
   // harmless name does not run at a double click, so a second pass does without the bytes of such files.
   std::string List(std::string_view file) {
-    if (Add(file, {}, 1)) return lines_;
+    const bool is_slow_to_sniff = file.starts_with(kMagicOf7z) && file.size() > kSniffed7zBytesMax;
+    if (!is_slow_to_sniff && Add(file, {}, 1)) return lines_;
     sniffs_all_files_ = false;
     return Add(file, {}, 1) ? lines_ : lines_ + std::string(kHiddenNamesLine) + '\n';
   }
@@ -209,7 +213,7 @@ class ArchiveLister {
 
 bool NeedsListing(std::string_view beginning) {
   // 7z, RAR, gzip, bzip2, xz, Zstandard, compress, LHA and tar, with their offsets.
-  constexpr auto kMagics = std::to_array<std::pair<std::size_t, std::string_view>>({{0, "7z\xbc\xaf\x27\x1c"sv},
+  constexpr auto kMagics = std::to_array<std::pair<std::size_t, std::string_view>>({{0, kMagicOf7z},
                                                                                     {0, "Rar!\x1a\x07"sv},
                                                                                     {0, "\x1f\x8b\x08"sv},
                                                                                     {0, "BZh"sv},

@@ -103,6 +103,13 @@ TEST(ArchiveListing, KnowsProgramsAndInnerArchivesByTheirFirstBytes) {
   EXPECT_EQ(ListArchive(ZipOf("inner.dat", ZipOf("bill.exe", "text"))), "-inner.dat\n-bill.exe\n");
 }
 
+// Unpacking it could exceed the decoder's time, and an honest archive would then go to Junk.
+TEST(ArchiveListing, JudgesALarge7zByItsNames) {
+  const std::string small = PackedBy(ARCHIVE_FORMAT_7ZIP, ARCHIVE_FILTER_NONE, {"a.pdf"}, "\177ELF\2");
+  EXPECT_EQ(ListArchive(small), "-a.pdf\n!a.pdf\n");
+  EXPECT_EQ(ListArchive(small + std::string(8u << 20, '\0')), "-a.pdf\n");
+}
+
 TEST(ArchiveListing, NeedsTheBytesOfAFileOnlyIfItsNameLeavesADoubt) {
   const auto with_unknown_method = [](const std::string& name) {
     std::string zip = ZipOf(name, "text");
