@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """How much spam reaches Junk, and how much good mail, at the default thresholds and without a network.
 
-  first-day   Each source of DATA is judged by a general model that was trained without it.
+  first-day   Each source of DATA is judged by a general model that was trained without it, and so are the newsletters of 2002.
   disguised   The same with padding, hidden text and styled letters added to the spam.
   peers       The same beside Debian's Rspamd and SpamAssassin, on an even sample of each source (--sample 0: on all).
   learning    Such a model is taught 20, 200 and 2,000 labels of several kinds, and judges later spam and mail from firms
@@ -26,7 +26,7 @@ import spam_peers
 import spam_sites
 import spam_trained
 from bench_lib import ROOT, Results
-from general_model import Trainer
+from general_model import OLD_NEWSLETTERS, Trainer, old_mails
 from modern_mail import LabelledMail
 
 TRIAL = os.path.join(ROOT, "build/release/bench/filter_trial")
@@ -95,6 +95,16 @@ def first_day(results: Results, verdicts: dict[LabelledMail, Verdict]) -> None:
     results.add("first day", "good mail held", held, "mails", bar=0, holds=held == 0)
 
 
+def old_newsletters(results: Results, trainer: Trainer) -> None:
+    """DATA has no long commercial newsletters, which are the good mail that is most like padded spam."""
+    mails = [mail for mail in old_mails() if mail.source == OLD_NEWSLETTERS]
+    verdicts = judge(trainer.train(left_out={OLD_NEWSLETTERS}), mails)
+    junk = percent(in_junk(verdicts), mails, False)
+    near = percent({mail: verdict.is_near_junk for mail, verdict in verdicts.items()}, mails, False)
+    results.add("first day", "newsletters of 2002 in Junk", junk, "%", bar=4, holds=junk <= 4)
+    results.add("first day", "newsletters of 2002 in or near Junk", near, "%")
+
+
 def beside_peers(results: Results, junk: InJunk, sample_size: int) -> None:
     """Each source counts by its whole size, so that the figures are estimates of those for all mail."""
     folders = by_folder(list(junk))
@@ -130,6 +140,7 @@ def main() -> None:
         junk = in_junk(verdicts)
         verdicts = {mail: verdicts[mail] for mail in mails}
         first_day(results, verdicts)
+        old_newsletters(results, trainer)
         spam_disguised.report(results, disguised, junk)
         for mail, verdict in verdicts.items():
             if arguments.show and verdict.is_near_junk and not mail.is_spam:

@@ -19,9 +19,14 @@ using base::Error;
 constexpr std::string_view kMagic = "PHgenml3";
 constexpr int kTermBitsMax = 24;
 constexpr std::size_t kPassageStepsMax = GeneralFeatures::kLeadWords / GeneralFeatures::kStepWords;
-// The worst of many passages scores higher than its message, in good mail too, and most of all in a firm's mail
-// that is commercial throughout. So it counts by this share, less the other share of a beginning that scores above 0.
+// The worst of many passages scores higher than its message, in good mail too, so it counts by this share at most.
 constexpr double kShareOfPassage = 0.75;
+// A passage also counts at most this share of its margin over the rest of the text. Padding has to be harmless to
+// outweigh spam, whereas the text around a newsletter's advertisement or footer is mildly commercial itself.
+constexpr double kShareOfMargin = 0.5;
+// A score grows with the root of the number of features, so length alone would bring mild sales talk into Junk.
+// Beyond this many, about 200 words, only their mean weight counts against a message.
+constexpr double kLeadFeaturesAgainstMax = 800;
 
 constexpr std::size_t kAddedFeatures = 20;
 
@@ -35,14 +40,27 @@ struct WeightTotal {
     return weigh(sum, other.count) > weigh(other.sum, count);
   }
 
+  WeightTotal operator+(const WeightTotal& other) const { return {sum + other.sum, count + other.count}; }
+  WeightTotal operator-(const WeightTotal& other) const { return {sum - other.sum, count - other.count}; }
+
   int sum = 0;
   std::size_t count = 0;
+};
+
+// The weights of one message's words, added up by part.
+struct TextTotals {
+  WeightTotal subject;
+  WeightTotal lead;                // With the subject.
+  WeightTotal whole;               // With the subject, and without quotations behind the lead.
+  std::vector<WeightTotal> steps;  // Element i sums the first i steps that are not quoted.
 };
 
 const unsigned char kBuiltInModel[] = {
 #embed "general_model.bin"
 };
 
+TextTotals AddUpText(const GeneralModel::Term& term, const GeneralFeatures& features);
+std::optional<WeightTotal> FindWorstPassage(const TextTotals& totals, std::size_t features_min);
 void WriteTerm(const GeneralModel::Term& term, base::Encoder* out);
 std::optional<GeneralModel::Term> ReadTerm(base::Decoder* in);
 
@@ -79,32 +97,17 @@ double GeneralModel::Term::ScoreOfSum(int sum, std::size_t feature_count) const 
   return step * sum * ScaleOf(feature_count) * sureness;
 }
 
-// A passage is the subject with any run of steps that has enough features to be sure. Quotations are left out.
 double GeneralModel::Term::ScoreOfText(const GeneralFeatures& features) const {
-  const std::span<const std::uint32_t> words = features.words;
-  std::vector<WeightTotal> totals(1);  // Element i sums the first i steps that are not quoted.
-  totals.reserve(features.steps.size() + 1);
-  std::size_t begin = features.subject_end;
-  for (const GeneralFeatures::Step& one : features.steps) {
-    const std::span<const std::uint32_t> hashes = words.subspan(begin, one.end - begin);
-    if (!one.is_quoted) totals.push_back({totals.back().sum + SumOf(hashes), totals.back().count + hashes.size()});
-    begin = one.end;
-  }
-  const int of_subject = SumOf(words.first(features.subject_end));
-  std::optional<WeightTotal> worst;
-  for (std::size_t first = 0; first < totals.size(); ++first) {
-    // A passage would be worse without a harmless first step.
-    if (first > 0 && first + 1 < totals.size() && totals[first + 1].sum <= totals[first].sum) continue;
-    for (std::size_t end = first + 1; end < std::min(totals.size(), first + kPassageStepsMax + 1); ++end) {
-      const WeightTotal passage{of_subject + totals[end].sum - totals[first].sum,
-                                features.subject_end + totals[end].count - totals[first].count};
-      if (passage.count >= features_to_be_sure && (!worst || passage.ScoresAbove(*worst))) worst = passage;
-    }
-  }
-  const double of_lead = Score(features.lead());
+  const auto score_of = [this](const WeightTotal& total) { return ScoreOfSum(total.sum, total.count); };
+  const TextTotals totals = AddUpText(*this, features);
+  double of_lead = score_of(totals.lead);
+  const auto lead_count = static_cast<double>(totals.lead.count);
+  if (of_lead > 0 && lead_count > kLeadFeaturesAgainstMax) of_lead *= std::sqrt(kLeadFeaturesAgainstMax / lead_count);
+  const std::optional<WeightTotal> worst = FindWorstPassage(totals, features_to_be_sure);
   if (!worst) return of_lead;
-  const double expected = (1 - kShareOfPassage) * std::max(of_lead, 0.0);
-  return std::max(of_lead, kShareOfPassage * ScoreOfSum(worst->sum, worst->count) - expected);
+  const double of_passage = score_of(*worst);
+  const double margin = of_passage - score_of(totals.whole - *worst);
+  return std::max(of_lead, std::min(kShareOfPassage * of_passage, kShareOfMargin * margin));
 }
 
 double GeneralModel::Points(const GeneralFeatures& features) const {
@@ -153,6 +156,45 @@ base::Result<GeneralModel> GeneralModel::Read(std::string_view bytes) {
 }
 
 namespace {
+
+// The lead is summed from its steps, so that its weights are not looked up twice.
+TextTotals AddUpText(const GeneralModel::Term& term, const GeneralFeatures& features) {
+  const auto total_of = [&](std::size_t begin, std::size_t end) {
+    return WeightTotal{term.SumOf(std::span(features.words).subspan(begin, end - begin)), end - begin};
+  };
+  const WeightTotal subject = total_of(0, features.subject_end);
+  TextTotals totals{.subject = subject, .lead = subject, .whole = subject, .steps = {}};
+  totals.steps.reserve(features.steps.size() + 1);
+  totals.steps.emplace_back();
+  std::size_t end = features.subject_end;
+  for (const GeneralFeatures::Step& step : features.steps) {
+    const std::size_t begin = std::exchange(end, step.end);
+    const bool is_in_lead = end <= features.lead_end;
+    if (step.is_quoted && !is_in_lead) continue;
+    const WeightTotal of_step = total_of(begin, end);
+    totals.whole = totals.whole + of_step;
+    if (is_in_lead) totals.lead = totals.whole;
+    if (!step.is_quoted) totals.steps.push_back(totals.steps.back() + of_step);
+  }
+  // The lead may end inside a step.
+  totals.lead = totals.lead + total_of(totals.lead.count, features.lead_end);
+  return totals;
+}
+
+// A passage is the subject with any run of steps that has enough features. Quotations are left out.
+std::optional<WeightTotal> FindWorstPassage(const TextTotals& totals, std::size_t features_min) {
+  const std::vector<WeightTotal>& steps = totals.steps;
+  std::optional<WeightTotal> worst;
+  for (std::size_t first = 0; first < steps.size(); ++first) {
+    // A passage would be worse without a harmless first step.
+    if (first > 0 && first + 1 < steps.size() && steps[first + 1].sum <= steps[first].sum) continue;
+    for (std::size_t end = first + 1; end < std::min(steps.size(), first + kPassageStepsMax + 1); ++end) {
+      const WeightTotal passage = totals.subject + steps[end] - steps[first];
+      if (passage.count >= features_min && (!worst || passage.ScoresAbove(*worst))) worst = passage;
+    }
+  }
+  return worst;
+}
 
 void WriteTerm(const GeneralModel::Term& term, base::Encoder* out) {
   out->U8(static_cast<std::uint8_t>(term.bits));

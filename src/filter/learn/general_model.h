@@ -35,6 +35,7 @@ class GeneralModel {
     // Log-odds, as they would be among the training mail.
     double Score(std::span<const std::uint32_t> hashes) const { return ScoreOfSum(SumOf(hashes), hashes.size()); }
     // Returns the score of the beginning of a message, or of its worst passage if that counts for more.
+    // docs/design/filter.md, "Passages"
     double ScoreOfText(const GeneralFeatures& features) const;
     int SumOf(std::span<const std::uint32_t> hashes) const;
     double ScoreOfSum(int sum, std::size_t feature_count) const;

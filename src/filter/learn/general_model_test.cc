@@ -103,17 +103,44 @@ TEST(GeneralModel, LetsNoHarmlessTextOutweighSpamWhereverItStands) {
   }
 }
 
-TEST(GeneralModel, CountsAPassageLessIfTheWholeBeginningIsLoud) {
-  const auto score_behind = [](std::int8_t weight_of_lead) {
-    const GeneralModel::Term term{.step = 1, .weights = {weight_of_lead, 100}};
-    GeneralFeatures features{
-        .words = std::vector<std::uint32_t>(80, 0), .lead_end = 80, .steps = {{80}, {160}}, .markup = {}};
-    features.words.resize(160, ~0U);
-    return term.ScoreOfText(features);
+// Scores 80 features of that weight, and behind this lead a passage that scores 800 by itself.
+double ScoreOfPassageBehind(std::int8_t weight_of_lead, bool is_lead_quoted = false) {
+  const GeneralModel::Term term{.step = 1, .weights = {weight_of_lead, 100}};
+  GeneralFeatures features{
+      .words = std::vector<std::uint32_t>(80, 0), .lead_end = 80, .steps = {{80, is_lead_quoted}, {160}}, .markup = {}};
+  features.words.resize(160, ~0U);
+  return term.ScoreOfText(features);
+}
+
+TEST(GeneralModel, CountsAPassageByHowFarItStandsOutFromTheRest) {
+  EXPECT_DOUBLE_EQ(ScoreOfPassageBehind(10), 360);
+  EXPECT_DOUBLE_EQ(ScoreOfPassageBehind(0), 400);
+  EXPECT_DOUBLE_EQ(ScoreOfPassageBehind(-25), 500);
+  EXPECT_DOUBLE_EQ(ScoreOfPassageBehind(-100), 600) << "never more than three quarters";
+  EXPECT_DOUBLE_EQ(ScoreOfPassageBehind(-100, true), 600) << "quoted padding is padding too";
+}
+
+TEST(GeneralModel, DoesNotHoldLengthAloneAgainstAText) {
+  const auto score_of = [](std::uint32_t count, std::int8_t weight) {
+    const GeneralModel::Term term{.step = 1, .weights = {weight, 0}};
+    return term.ScoreOfText(
+        {.words = std::vector<std::uint32_t>(count, 0), .lead_end = count, .steps = {{count}}, .markup = {}});
   };
-  EXPECT_DOUBLE_EQ(score_behind(-100), 600);
-  EXPECT_DOUBLE_EQ(score_behind(0), 600);
-  EXPECT_DOUBLE_EQ(score_behind(10), 580);
+  EXPECT_GT(score_of(800, 1), 1.4 * score_of(400, 1));
+  EXPECT_NEAR(score_of(1400, 1), score_of(800, 1), 0.2);
+  EXPECT_LT(score_of(1400, -1), 1.3 * score_of(800, -1)) << "a harmless text keeps its credit";
+}
+
+TEST(GeneralModel, ScoresALeadThatEndsInsideAStep) {
+  const GeneralModel::Term term{.features_to_be_sure = 200, .step = 1, .weights = {3, 0}};
+  for (const bool is_quoted : {false, true}) {
+    const GeneralFeatures features{.words = std::vector<std::uint32_t>(100, 0),
+                                   .subject_end = 10,
+                                   .lead_end = 80,
+                                   .steps = {{50}, {100, is_quoted}},
+                                   .markup = {}};
+    EXPECT_DOUBLE_EQ(term.ScoreOfText(features), term.Score(features.lead())) << is_quoted;
+  }
 }
 
 TEST(GeneralModel, JudgesAReplyThatQuotesSpamAsAWhole) {
