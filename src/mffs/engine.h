@@ -10,6 +10,7 @@
 
 #include "async/one_shot.h"
 #include "async/task_group.h"
+#include "mffs/accepted_reserve.h"
 #include "mffs/check/scrubber.h"
 #include "mffs/read/read_gate.h"
 #include "mffs/read/record_reader.h"
@@ -69,9 +70,6 @@ class Volume::Engine {
   async::Task<base::Result<>> Close();
 
  private:
-  // Segments that new records leave alone; docs/format/mffs.md, "Space".
-  static constexpr std::int64_t kSegmentsForNew = 6;
-
   // It moves records, and waits for its turn among the steps of cleaning: one move is noted at a time.
   using Move = std::function<async::Task<base::Result<>>()>;
   struct WaitingMove {

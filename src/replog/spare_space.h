@@ -10,15 +10,21 @@
 
 namespace replog {
 
+// Returns how much a segment holds at least when it is full: cleaning leaves such a segment alone.
+inline std::uint64_t PackedBytesPerSegment(const mffs::SpaceStatus& space) {
+  return space.capacity_bytes / space.segments * 95 / 100 - BodyWriter::kPartBytes;
+}
+
 // Returns the bytes of the segments that mail with this need can take now, or when cleaning has packed all that is live
 // (docs/format/mffs.md, "Space").
 inline std::uint64_t BytesInSpareSegments(const mffs::SpaceStatus& space, mffs::Need need) {
-  const std::uint64_t left_alone = 7 + (need == mffs::Need::kNew ? mffs::SegmentsForAccepted(space.segments) : 0);
+  // The volume asks for one segment more than it leaves if a record does not fit into the open one.
+  constexpr std::uint64_t kLeftByAll = mffs::kSegmentsForNew + 1;
+  const std::uint64_t left_alone =
+      kLeftByAll + (need == mffs::Need::kNew ? mffs::SegmentsForAccepted(space.segments) : 0);
   constexpr std::uint64_t kOpen = mffs::kStreamCount;
   const std::uint64_t segment_bytes = space.capacity_bytes / space.segments;
-  // Cleaning leaves a segment alone that is so full.
-  const std::uint64_t packed_bytes = segment_bytes * 95 / 100 - BodyWriter::kPartBytes;
-  const std::uint64_t taken = std::min(space.segments, space.live_bytes / packed_bytes + kOpen);
+  const std::uint64_t taken = std::min(space.segments, space.live_bytes / PackedBytesPerSegment(space) + kOpen);
   const std::uint64_t free = std::max(space.free_segments, space.segments - taken);
   return (free - std::min(free, left_alone)) * segment_bytes;
 }

@@ -66,10 +66,14 @@ TEST(Watermarks, AcceptedMailFindsSegmentsAfterNewMailHasTakenItsLast) {
     owner.records[index] = {.head = "", .body = body, .location = *location};
   const SpaceStatus space = machine.volume->Status().space;
   ASSERT_GT(space.FreeBytes(), space.capacity_bytes / 10);
-  for (const Stream stream : {Stream::kTransit, Stream::kBrief}) {
+  // The record in each of these streams takes a new segment.
+  for (const Stream stream : {Stream::kTransit, Stream::kBrief, Stream::kParked}) {
     SCOPED_TRACE(ToString(stream));
-    EXPECT_FALSE(machine.volume->Admit(stream, 1000, Need::kNew));
-    EXPECT_TRUE(machine.volume->Admit(stream, 1000, Need::kAccepted));
+    EXPECT_FALSE(machine.volume->Admit(stream, body.size(), Need::kNew));
+    const auto location = async::RunTask(
+        machine.context, machine.volume->AppendCopy(stream, TestKey(++index), "", body, Need::kAccepted));
+    ASSERT_TRUE(location);
+    owner.records[index] = {.head = "", .body = body, .location = *location};
   }
 }
 
