@@ -1,5 +1,8 @@
 #include "queue/decision.h"
 
+#include <algorithm>
+#include <chrono>
+#include <optional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -11,6 +14,15 @@ namespace queue {
 namespace {
 
 constexpr std::size_t kTidyBytesMax = 1024;
+
+// A lack of space often lasts only until other deliveries have freed their originals, so young mail is retried sooner
+// than the schedule says.
+base::WallTime NextAttemptForSpace(const Trial& trial, base::Random* random) {
+  const base::WallTime soon =
+      trial.now + std::max<base::WallTime::duration>(trial.now - trial.queued_at, std::chrono::seconds(1));
+  // As if the mail were new, so that its lifetime does not end.
+  return std::min(soon, NextAttempt(trial.schedule, trial.attempts, trial.now, trial.now, random).value_or(soon));
+}
 
 }  // namespace
 
@@ -34,6 +46,10 @@ Attempt RecipientOutcome::ToAttempt() const {
           .actions = actions};
 }
 
+bool LacksSpace(const RecipientOutcome& outcome) {
+  return outcome.status == kMailSystemFull && outcome.remote_mta.empty();
+}
+
 Decision Decide(const RecipientOutcome& outcome, const Trial& trial, base::Random* random) {
   Decision decision{.recipient = outcome.recipient,
                     .state = RecipientState::kDelivered,
@@ -44,7 +60,9 @@ Decision Decide(const RecipientOutcome& outcome, const Trial& trial, base::Rando
   if (outcome.outcome == Outcome::kRejected || outcome.outcome == Outcome::kQuarantined)
     decision.state = RecipientState::kHeld;
   if (outcome.outcome != Outcome::kRetryLater) return decision;
-  const auto next = NextAttempt(trial.schedule, trial.attempts, trial.queued_at, trial.now, random);
+  const std::optional<base::WallTime> next =
+      LacksSpace(outcome) ? NextAttemptForSpace(trial, random)
+                          : NextAttempt(trial.schedule, trial.attempts, trial.queued_at, trial.now, random);
   decision.state = next.has_value() ? RecipientState::kWaiting : RecipientState::kHeld;
   decision.next_attempt = next.value_or(trial.now);
   decision.gave_up = !next.has_value();

@@ -11,6 +11,7 @@
 namespace queue {
 
 inline constexpr std::string_view kDeliveryTimeExpired = "4.4.7";  // RFC 3463 §3.5.
+inline constexpr std::string_view kMailSystemFull = "4.3.1";       // RFC 3463 §3.4.
 
 // When a recipient was tried, and how often it may be.
 struct Trial {
@@ -20,7 +21,10 @@ struct Trial {
   base::WallTime now;
 };
 
-// Delivered, tried again later, or held with the reason.
+// Whether our own storage had no space for the recipient's copy.
+bool LacksSpace(const RecipientOutcome& outcome);
+
+// Delivered, tried again later, or held with the reason. A recipient that LacksSpace() is never given up.
 Decision Decide(const RecipientOutcome& outcome, const Trial& trial, base::Random* random);
 
 // The decision in place of one whose notice could not be written: what failed is tried again.

@@ -22,6 +22,7 @@
 #include "mail/delivery_status.h"
 #include "mail/header/trace.h"
 #include "mail/header/verdict_fields.h"
+#include "queue/decision.h"
 #include "queue/delivery_log.h"
 #include "queue/scheduler.h"
 
@@ -71,6 +72,11 @@ queue::RecipientOutcome OutcomeOfDiscard(const queue::Claim& claim, std::uint32_
   const std::string alias = OriginalName(claim.envelope.recipients[recipient]);
   return queue::RecipientOutcome::Own(recipient, queue::Outcome::kDelivered, "2.0.0",
                                       alias.empty() ? "discarded by an alias" : "discarded by the alias " + alias);
+}
+
+queue::RecipientOutcome OutcomeOfStoreFailure(std::uint32_t recipient, const base::Error& error) {
+  if (error.code() != base::Errc::kNoSpace) return OutcomeOfFailure(recipient, error);
+  return queue::RecipientOutcome::Own(recipient, queue::Outcome::kRetryLater, queue::kMailSystemFull, error.message());
 }
 
 async::Task<base::Result<>> InTurn(async::Task<base::Result<>> first, async::Task<base::Result<>> second) {
@@ -189,8 +195,10 @@ async::Task<void> LocalCourier::DeliverAlike(LocalClaim claim, std::vector<queue
   for (std::size_t i = before; i < outcomes->size(); ++i) {
     queue::RecipientOutcome& outcome = (*outcomes)[i];
     outcome.relay = "local";
-    const bool is_sent_copy = claim.envelope.recipients[outcome.recipient].role == mail::Role::kTeamSentCopy;
-    if (claim.invitation != nullptr && !is_sent_copy) claim.invitation->Explain(&outcome);
+    const mail::Recipient& recipient = claim.envelope.recipients[outcome.recipient];
+    if (queue::LacksSpace(outcome))
+      at_limit_.Note({AccountOf(recipient.address), claim.id, outcome.recipient, outcome.answer});
+    if (claim.invitation != nullptr && recipient.role != mail::Role::kTeamSentCopy) claim.invitation->Explain(&outcome);
     LogDelivery(claim, outcome, clock_->WallNow());
   }
   if (place.is_away()) co_await place.Return();
@@ -200,7 +208,7 @@ async::Task<bool> LocalCourier::FollowOwner(const LocalClaim* claim, Stop* stop,
                                             std::vector<queue::RecipientOutcome>* outcomes) {
   const auto found = co_await accounts::FindDeliveryAddress(mailboxes_, clock_, stop->account, claim->queued_at);
   if (!found) {
-    outcomes->push_back(OutcomeOfFailure(stop->recipient, found.error()));
+    outcomes->push_back(OutcomeOfStoreFailure(stop->recipient, found.error()));
     co_return false;
   }
   const std::optional<std::string>& address = *found;
@@ -355,7 +363,7 @@ async::Task<std::optional<queue::RecipientOutcome>> LocalCourier::RunScripts(con
   if (outcome.error().code() == base::Errc::kLimit)
     at_limit_.Note({stop.account, claim->id, stop.recipient, outcome.error().message()});
   failed_at_[mailboxes_->PartitionOf(stop.account)] = clock_->SteadyNow();
-  co_return OutcomeOfFailure(stop.recipient, outcome.error());
+  co_return OutcomeOfStoreFailure(stop.recipient, outcome.error());
 }
 
 bool LocalCourier::MayHaveScripts(const queue::Claim& claim, const std::string& account,
@@ -372,7 +380,7 @@ LocalCourier::Stops LocalCourier::AddOutcomes(const queue::Claim& claim, const S
   for (std::size_t i = 0; i < stops.size(); ++i) {
     const std::uint32_t recipient = stops[i].recipient;
     if (!full) {
-      outcomes->push_back(OutcomeOfFailure(recipient, full.error()));
+      outcomes->push_back(OutcomeOfStoreFailure(recipient, full.error()));
     } else if (std::ranges::find(*full, i) != full->end()) {
       without_room.push_back(stops[i]);
     } else {
@@ -478,13 +486,13 @@ async::Task<void> LocalCourier::FileSentCopy(const LocalClaim* claim, Stop stop,
   if (!filing && IsMissing(filing.error()) && tables_) {
     // The team may have been renamed. A catch-all or an alias of its name must not get its Sent copy.
     const auto found = co_await FollowRename(tables_(), mailboxes_, stop.account);
-    if (!found) co_return outcomes->push_back(OutcomeOfFailure(stop.recipient, found.error()));
+    if (!found) co_return outcomes->push_back(OutcomeOfStoreFailure(stop.recipient, found.error()));
     stop.account = *found;
     filing = co_await FilingOfSentCopy(mailboxes_, stop.account, claim->envelope.auth_account);
   }
   if (!filing) {
     outcomes->push_back(IsMissing(filing.error()) ? rerouter_.OutcomeOfNobody(*claim, stop.recipient)
-                                                  : OutcomeOfFailure(stop.recipient, filing.error()));
+                                                  : OutcomeOfStoreFailure(stop.recipient, filing.error()));
     co_return;
   }
   const base::Result<> filed = co_await File(claim, stop, *std::move(filing));
@@ -494,7 +502,7 @@ async::Task<void> LocalCourier::FileSentCopy(const LocalClaim* claim, Stop stop,
   } else if (filed.error().code() == base::Errc::kOverQuota) {
     outcomes->push_back(co_await OutcomeOfFull(claim, stop));
   } else {
-    outcomes->push_back(OutcomeOfFailure(stop.recipient, filed.error()));
+    outcomes->push_back(OutcomeOfStoreFailure(stop.recipient, filed.error()));
   }
 }
 

@@ -87,7 +87,8 @@ bool IsOfBadDestination(std::string_view status) {
 // Senders read the answer in traces and bounces, so an internal error keeps only the last part of each path.
 void HideFolders(queue::RecipientOutcome& outcome) {
   std::string& answer = outcome.answer;
-  if (!outcome.remote_mta.empty() || outcome.status != "4.3.0") return;
+  const bool is_internal = outcome.remote_mta.empty() && outcome.status == "4.3.0";
+  if (!is_internal && !queue::LacksSpace(outcome)) return;
   for (std::size_t at = answer.find('/', 1); at != std::string::npos; at = answer.find('/', at + 1)) {
     if (!std::string_view(" '\"(").contains(answer[at - 1])) continue;
     answer.erase(at, answer.rfind('/', answer.find(' ', at)) + 1 - at);
