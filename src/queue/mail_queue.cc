@@ -13,6 +13,7 @@
 #include "queue/delivery_log.h"
 #include "queue/mail_queue_state.h"
 #include "queue/ticket.h"
+#include "replog/waiting_copies.h"
 
 namespace queue {
 namespace {
@@ -115,6 +116,11 @@ async::Task<base::Result<QueueId>> MailQueue::EnqueueInto(replog::PartitionId pa
   draft.cls = envelope.cls;
   draft.stream = StreamOf(envelope.cls);
   if (mail::IsNotice(envelope.origin)) draft.need = mffs::Need::kAccepted;
+  if (draft.need == mffs::Need::kNew && replog::WaitingCopies::Counts(body.size_bytes())) {
+    const auto is_local = [this](const mail::Recipient& recipient) { return state_->IsLocal(recipient.address); };
+    const auto copies = static_cast<std::size_t>(std::ranges::count_if(envelope.recipients, is_local));
+    CO_RETURN_IF_ERROR(replog::WaitingCopies::Of(state_->log).AdmitCopies(body.size_bytes(), copies));
+  }
   const base::WallTime queued_at = date.value_or(state_->clock->WallNow());
   // The date may be from a node whose clock has jumped since its last heartbeat.
   if (date) base::NotePeerTime(*state_->clock, *date);

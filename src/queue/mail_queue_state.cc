@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "replog/waiting_copies.h"
+
 namespace queue {
 namespace {
 
@@ -119,12 +121,30 @@ std::optional<Hold> MailQueue::State::HoldOf(const RecipientSlot& slot) const {
   return slot.state == RecipientState::kHeld ? Attempt::HoldIn(strings.Text(slot.attempt)) : std::nullopt;
 }
 
+bool MailQueue::State::IsLocal(const std::string& address) const {
+  return LaneOf(router(address)) == Lane::kLocal;
+}
+
+Lane MailQueue::State::LaneOf(const std::string& destination) const {
+  return options.lane_of ? options.lane_of(destination) : Lane::kLocal;
+}
+
+std::size_t MailQueue::State::CountWaitingCopies(const MailState& mail) const {
+  const mail::Envelope envelope = mail.Envelope(strings);
+  std::size_t count = 0;
+  for (std::size_t i = 0; i < envelope.recipients.size(); ++i) {
+    if (mail.recipients()[i].state == RecipientState::kWaiting && IsLocal(envelope.recipients[i].address)) count += 1;
+  }
+  return count;
+}
+
 void MailQueue::State::CountOut(replog::PartitionId partition, const MailState& mail) {
   Hosted& hosted = Of(partition);
   QueueStatus& totals = hosted.totals;
   mail_count -= 1;
   totals.mails -= 1;
   totals.bytes -= mail.size_bytes();
+  if (replog::WaitingCopies::Counts(mail.size_bytes())) replog::WaitingCopies::Of(log).Erase(partition, mail.index());
   for (const RecipientSlot& slot : mail.recipients()) {
     if (slot.state == RecipientState::kWaiting) totals.recipients_waiting -= 1;
     if (slot.state == RecipientState::kHeld) totals.recipients_held -= 1;
@@ -138,6 +158,8 @@ void MailQueue::State::CountIn(replog::PartitionId partition, const MailState& m
   mail_count += 1;
   totals.mails += 1;
   totals.bytes += mail.size_bytes();
+  if (replog::WaitingCopies::Counts(mail.size_bytes()))
+    replog::WaitingCopies::Of(log).Put(partition, mail.index(), mail.size_bytes(), CountWaitingCopies(mail));
   for (const RecipientSlot& slot : mail.recipients()) {
     if (slot.state == RecipientState::kWaiting) {
       totals.recipients_waiting += 1;
@@ -222,8 +244,7 @@ void MailQueue::State::PutBehind(ItemId item, const MailState& mail, const mail:
 ItemId MailQueue::State::AddItem(replog::PartitionId partition, const MailState& mail, const std::string& destination) {
   const base::WallTime queued_at = QueuedAt(mail);
   for (Age& age : ages_) age.next = std::min(age.next, queued_at + age.age);
-  const Lane lane = options.lane_of ? options.lane_of(destination) : Lane::kLocal;
-  return scheduler.Add({partition, mail.index()}, strings.Add(destination), mail.cls, lane);
+  return scheduler.Add({partition, mail.index()}, strings.Add(destination), mail.cls, LaneOf(destination));
 }
 
 void MailQueue::State::Reschedule(const MailState& mail) {

@@ -73,6 +73,8 @@ class MailQueue::State {
 
   // Returns why the recipient is held, or nothing if it is not.
   std::optional<queue::Hold> HoldOf(const RecipientSlot& slot) const;
+  // Whether the address's mail is copied into a mailbox, and not sent to another server.
+  bool IsLocal(const std::string& address) const;
   // Around every change of a mail, so that totals and schedule follow.
   void CountOut(replog::PartitionId partition, const MailState& mail);
   void CountIn(replog::PartitionId partition, const MailState& mail);
@@ -113,6 +115,8 @@ class MailQueue::State {
   bool SetsAside(ItemId item);
 
  private:
+  Lane LaneOf(const std::string& destination) const;
+  std::size_t CountWaitingCopies(const MailState& mail) const;
   void ScheduleOne(replog::PartitionId partition, MailState* mail, const mail::Envelope& envelope);
   // Has others' mail go first if its sender, or each of these recipients, has more than his part.
   void PutBehind(ItemId item, const MailState& mail, const mail::Envelope& envelope,

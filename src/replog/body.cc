@@ -127,7 +127,8 @@ const PartTaker* Body::part_taker() const {
 struct BodyWriter::State {
   static constexpr std::uint32_t kPartsInFlightMax = 2;
 
-  State(Context* in_context, mffs::Stream to, mffs::Need whose) : context(in_context), stream(to), need(whose) {}
+  State(Log::Engine* log, mffs::Stream to, mffs::Need whose)
+      : context(log->context()), waiting_copies(log->waiting_copies()), stream(to), need(whose) {}
   State(const State&) = delete;
   State& operator=(const State&) = delete;
   ~State() { Abandon(registry, std::move(open)); }
@@ -143,6 +144,7 @@ struct BodyWriter::State {
   async::Task<base::Result<>> FlushAndWait(BodyPieces* part, std::uint32_t in_flight_max);
 
   Context* context;
+  const WaitingCopies* waiting_copies;
   mffs::Stream stream;
   mffs::Need need;
   BodyPieces pieces;             // What is not in a part yet.
@@ -176,6 +178,7 @@ std::uint32_t BodyWriter::State::NextBytes() {
 
 base::Result<> BodyWriter::State::AdmitPart(std::uint64_t stored_bytes) {
   RETURN_IF_ERROR(context->volume->Admit(stream, stored_bytes, need));
+  RETURN_IF_ERROR(waiting_copies->Admit(stream, need));
   if (open == nullptr) {
     ASSIGN_OR_RETURN(open, OpenParts(context, name));
     registry = context->open_bodies;
@@ -215,7 +218,7 @@ async::Task<base::Result<>> BodyWriter::State::WriteHeld(std::size_t count, std:
 }
 
 BodyWriter::BodyWriter(Log* log, mffs::Stream stream, mffs::Need need)
-    : state_(std::make_unique<State>(log->engine_->context(), stream, need)) {}
+    : state_(std::make_unique<State>(log->engine_.get(), stream, need)) {}
 BodyWriter::BodyWriter(BodyWriter&&) noexcept = default;
 BodyWriter& BodyWriter::operator=(BodyWriter&&) noexcept = default;
 BodyWriter::~BodyWriter() = default;

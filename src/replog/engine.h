@@ -19,6 +19,7 @@
 #include "replog/replica_log.h"
 #include "replog/shared_messages.h"
 #include "replog/snapshots.h"
+#include "replog/waiting_copies.h"
 
 namespace replog {
 
@@ -33,6 +34,8 @@ class Log::Engine {
   Proposals* proposals() { return &proposals_; }
   ReplicaLog* replicas() { return &replicas_; }
   async::Task<base::Result<Committed>> Propose(PartitionId partition, Draft draft, Until until) {
+    if (auto admitted = waiting_copies_.Admit(draft.stream, draft.need); !admitted && draft.body.size_bytes() > 0)
+      return Refuse(std::move(admitted).error());
     if (SharedMessages::LacksParts(draft.body)) return WritePartsAndPropose(partition, std::move(draft), until);
     // Queued mail is mostly gone within a second.
     if (!PartitionTable::IsQueue(partition)) draft.body.Compress();
@@ -50,8 +53,10 @@ class Log::Engine {
   BodyReader* reader() { return &reader_; }
   Converter* converter() { return &converter_; }
   SharedMessages* shared_messages() { return &shared_messages_; }
+  WaitingCopies* waiting_copies() { return &waiting_copies_; }
 
  private:
+  static async::Task<base::Result<Committed>> Refuse(base::Error error) { co_return std::move(error); }
   // Only now is it certain that the copy stays on this node.
   async::Task<base::Result<Committed>> WritePartsAndPropose(PartitionId partition, Draft draft, Until until) {
     CO_RETURN_IF_ERROR(co_await shared_messages_.WriteParts(&draft.body, draft.stream, draft.need));
@@ -71,6 +76,7 @@ class Log::Engine {
   ProposalGate gate_{context_.executor};
   Pins pins_{&context_};
   ChunkStore chunks_{&context_};
+  WaitingCopies waiting_copies_{&context_};
   Proposals proposals_{&context_};
   ReplicaLog replicas_{&context_, &proposals_};
   Snapshots snapshots_{&context_};

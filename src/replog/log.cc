@@ -112,7 +112,8 @@ base::Result<> Log::Admit(mffs::Stream stream, std::uint64_t bytes) const {
 }
 
 base::Result<> Log::CheckRoom(mffs::Stream stream, std::uint64_t bytes) const {
-  return engine_->context()->volume->Admit(stream, bytes);
+  RETURN_IF_ERROR(engine_->context()->volume->Admit(stream, bytes));
+  return engine_->waiting_copies()->Admit(stream, mffs::Need::kNew);
 }
 
 bool Log::Leads(PartitionId partition) const {

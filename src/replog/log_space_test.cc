@@ -11,6 +11,8 @@
 #include "base/sample_testing.h"
 #include "replog/format.h"
 #include "replog/log_rig.h"
+#include "replog/replica_log.h"
+#include "replog/waiting_copies.h"
 
 namespace replog {
 namespace {
@@ -352,6 +354,42 @@ TEST_F(LogSpace, AFullVolumeRefusesAndServesAgainWhenMailGoes) {
   ASSERT_TRUE(rig.Run(rig.log->SnapshotNow(kBox0)).has_value());
   const auto again = rig.Put(kBox0, "again", PatternText(1, 100'000));
   EXPECT_TRUE(again.has_value()) << again.error().message();
+}
+
+TEST_F(LogSpace, AReplicaThatNewMailHasFilledStillOffersRoomForAcceptedMail) {
+  for (const std::uint64_t mebibytes : {64, 128}) {
+    SCOPED_TRACE(mebibytes);
+    MapCoordinator coordinator;
+    RigOptions options;
+    options.device_bytes = mebibytes << 20;
+    LogRig rig(options, &coordinator);
+    ASSERT_TRUE(rig.Open().has_value());
+    for (std::uint64_t n = 0; rig.Put(kBox0, "", PatternText(n, 100'000)).has_value(); ++n) {
+    }
+    EXPECT_EQ(rig.log->replicas().MeasureRoom(mffs::Need::kNew), 0u);
+    EXPECT_GT(rig.log->replicas().MeasureRoom(mffs::Need::kAccepted), 0u);
+    EXPECT_TRUE(rig.Close().has_value());
+  }
+}
+
+TEST_F(LogSpace, NewMailLeavesTheRoomThatWaitingCopiesNeed) {
+  constexpr std::uint64_t kWaitingBytes = 12u << 20;
+  MapCoordinator coordinator;
+  RigOptions options;
+  options.device_bytes = 64u << 20;
+  LogRig rig(options, &coordinator);
+  ASSERT_TRUE(rig.Open().has_value());
+  WaitingCopies& copies = WaitingCopies::Of(rig.log.get());
+  copies.Put(kQueue0, Index(1), kWaitingBytes, 1);
+  for (std::uint64_t n = 0; rig.Put(kBox0, "", PatternText(n, 100'000)).has_value(); ++n) {
+  }
+  EXPECT_FALSE(rig.log->Admit(mffs::Stream::kTransit, 0).has_value());
+  EXPECT_TRUE(rig.Put(kBox0, "a change without mail", "").has_value());
+  copies.Erase(kQueue0, Index(1));
+  const auto copy = rig.Put(kBox0, "", PatternText(1, kWaitingBytes / 2));
+  EXPECT_TRUE(copy.has_value()) << copy.error().message();
+  EXPECT_FALSE(copies.AdmitCopies(kWaitingBytes, 1).has_value());
+  EXPECT_TRUE(rig.Close().has_value());
 }
 
 // The queue then gives no more mail to couriers, and SMTP turns clients away: they ask whether the log is read-only.

@@ -20,6 +20,7 @@ from fixtures.posthorn_node import wait_until
 from fixtures.run_tests import run_tests
 
 CAROL, DAVE = "carol@example.org", "dave@example.org"
+BINARY = "MIME-Version: 1.0\r\nContent-Type: application/octet-stream\r\nContent-Transfer-Encoding: base64\r\n"
 
 
 def append(site, account, *subjects):
@@ -74,6 +75,22 @@ class VolumeTest(unittest.TestCase):
         self.assertEqual(purge("1"), {"accounts": 0, "mails": 0})
         self.assertEqual([row["address"] for row in site.call("user.removed")["accounts"]], [ANN])
         self.assertEqual(purge("0"), {"accounts": 1, "mails": 2})
+
+    def test_all_mail_that_a_filling_one_has_accepted_arrives(self):
+        site = self.enterContext(DefaultSite({"volume.size": "64MiB", "volume.size_max": 0}))
+        accepted = set()
+        # The queue takes mail for two recipients. Smaller mail follows at once, and competes for the room of its copies.
+        for size in (12_000_000, 3_000_000, 200_000):
+            with self.assertRaisesRegex(smtplib.SMTPException, r"\b45\d\b"):
+                while True:
+                    subject = f"mail {len(accepted)}"
+                    attachment = base64.encodebytes(os.urandom(size)).decode().replace("\n", "\r\n")
+                    site.receive(message(subject, fields=BINARY, body=attachment), [ANN, BOB])
+                    accepted.add(subject)
+        self.assertTrue(accepted)
+        wait_until(lambda: site.call("status")["queue"]["mails"] == 0, "an empty queue")
+        for account in (ANN, BOB):
+            self.assertEqual(site.mails("INBOX", account).keys() | site.mails("Junk", account).keys(), accepted)
 
     def test_an_account_cannot_fill_it_with_deleted_mail(self):
         site = self.enterContext(DefaultSite({"volume.size_max": 0, "quota.bytes": "3MiB"}))
