@@ -128,7 +128,9 @@ void Volume::Engine::Start(RecordOwner* owner) {
 // --- Space: see engine_space.cc ---
 
 bool Volume::Engine::IsUnderPressure() const {
-  return writer_.IsStalled() || AvailableSegments() < writer_.ScarceSegments();
+  // New mail cannot take the reserve for accepted mail, so cleaning has to go on beyond it.
+  const auto reserve = static_cast<std::int64_t>(SegmentsForAccepted(geometry_.segment_count));
+  return writer_.IsStalled() || AvailableSegments() - reserve < writer_.ScarceSegments();
 }
 
 bool Volume::Engine::CanCleanUnderPressure() const {
