@@ -5,9 +5,11 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "async/asio.h"
+#include "queue/decision.h"
 #include "queue/mail_queue.h"
 
 namespace deliver {
@@ -30,7 +32,8 @@ class Courier {
 
 // Returns the outcome for a failure of our own. Such a failure passes, so the copy is tried again (promise 2).
 inline queue::RecipientOutcome OutcomeOfFailure(std::uint32_t recipient, const base::Error& error) {
-  return queue::RecipientOutcome::Own(recipient, queue::Outcome::kRetryLater, "4.3.0", error.message());
+  const std::string_view status = error.code() == base::Errc::kNoSpace ? queue::kMailSystemFull : "4.3.0";
+  return queue::RecipientOutcome::Own(recipient, queue::Outcome::kRetryLater, status, error.message());
 }
 
 // Of a copy that a delivery queues for other recipients. A mail of class held has been released by then, and must not

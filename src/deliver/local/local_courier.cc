@@ -74,11 +74,6 @@ queue::RecipientOutcome OutcomeOfDiscard(const queue::Claim& claim, std::uint32_
                                       alias.empty() ? "discarded by an alias" : "discarded by the alias " + alias);
 }
 
-queue::RecipientOutcome OutcomeOfStoreFailure(std::uint32_t recipient, const base::Error& error) {
-  if (error.code() != base::Errc::kNoSpace) return OutcomeOfFailure(recipient, error);
-  return queue::RecipientOutcome::Own(recipient, queue::Outcome::kRetryLater, queue::kMailSystemFull, error.message());
-}
-
 async::Task<base::Result<>> InTurn(async::Task<base::Result<>> first, async::Task<base::Result<>> second) {
   CO_RETURN_IF_ERROR(co_await std::move(first));
   co_return co_await std::move(second);
@@ -208,7 +203,7 @@ async::Task<bool> LocalCourier::FollowOwner(const LocalClaim* claim, Stop* stop,
                                             std::vector<queue::RecipientOutcome>* outcomes) {
   const auto found = co_await accounts::FindDeliveryAddress(mailboxes_, clock_, stop->account, claim->queued_at);
   if (!found) {
-    outcomes->push_back(OutcomeOfStoreFailure(stop->recipient, found.error()));
+    outcomes->push_back(OutcomeOfFailure(stop->recipient, found.error()));
     co_return false;
   }
   const std::optional<std::string>& address = *found;
@@ -363,7 +358,7 @@ async::Task<std::optional<queue::RecipientOutcome>> LocalCourier::RunScripts(con
   if (outcome.error().code() == base::Errc::kLimit)
     at_limit_.Note({stop.account, claim->id, stop.recipient, outcome.error().message()});
   failed_at_[mailboxes_->PartitionOf(stop.account)] = clock_->SteadyNow();
-  co_return OutcomeOfStoreFailure(stop.recipient, outcome.error());
+  co_return OutcomeOfFailure(stop.recipient, outcome.error());
 }
 
 bool LocalCourier::MayHaveScripts(const queue::Claim& claim, const std::string& account,
@@ -380,7 +375,7 @@ LocalCourier::Stops LocalCourier::AddOutcomes(const queue::Claim& claim, const S
   for (std::size_t i = 0; i < stops.size(); ++i) {
     const std::uint32_t recipient = stops[i].recipient;
     if (!full) {
-      outcomes->push_back(OutcomeOfStoreFailure(recipient, full.error()));
+      outcomes->push_back(OutcomeOfFailure(recipient, full.error()));
     } else if (std::ranges::find(*full, i) != full->end()) {
       without_room.push_back(stops[i]);
     } else {
@@ -486,13 +481,13 @@ async::Task<void> LocalCourier::FileSentCopy(const LocalClaim* claim, Stop stop,
   if (!filing && IsMissing(filing.error()) && tables_) {
     // The team may have been renamed. A catch-all or an alias of its name must not get its Sent copy.
     const auto found = co_await FollowRename(tables_(), mailboxes_, stop.account);
-    if (!found) co_return outcomes->push_back(OutcomeOfStoreFailure(stop.recipient, found.error()));
+    if (!found) co_return outcomes->push_back(OutcomeOfFailure(stop.recipient, found.error()));
     stop.account = *found;
     filing = co_await FilingOfSentCopy(mailboxes_, stop.account, claim->envelope.auth_account);
   }
   if (!filing) {
     outcomes->push_back(IsMissing(filing.error()) ? rerouter_.OutcomeOfNobody(*claim, stop.recipient)
-                                                  : OutcomeOfStoreFailure(stop.recipient, filing.error()));
+                                                  : OutcomeOfFailure(stop.recipient, filing.error()));
     co_return;
   }
   const base::Result<> filed = co_await File(claim, stop, *std::move(filing));
@@ -502,7 +497,7 @@ async::Task<void> LocalCourier::FileSentCopy(const LocalClaim* claim, Stop stop,
   } else if (filed.error().code() == base::Errc::kOverQuota) {
     outcomes->push_back(co_await OutcomeOfFull(claim, stop));
   } else {
-    outcomes->push_back(OutcomeOfStoreFailure(stop.recipient, filed.error()));
+    outcomes->push_back(OutcomeOfFailure(stop.recipient, filed.error()));
   }
 }
 
