@@ -21,10 +21,10 @@ using async::Task;
 using base::Result;
 using store::AccessList;
 
-// An empty detached access list under this key and the owner's id says that the owner's list had no room.
+// An empty detached access list under this key and the owner's id says that no placeholder could be left.
 constexpr std::string_view kUnguardedKey = "/unguarded/";
 
-Task<Result<>> NoteLackOfRoom(const Site* site, store::AccountId owner, store::AccountId user) {
+Task<Result<>> NoteUnguarded(const Site* site, store::AccountId owner, store::AccountId user) {
   const std::string key = std::string(kUnguardedKey) + KeyOf(owner);
   CO_RETURN_IF_ERROR(co_await site->mail->ChangeValues(user, {PutDetached(key, AccessList())}));
   co_return Result<>();
@@ -62,14 +62,14 @@ Task<Result<>> ReplaceByPlaceholder(const Site* site, store::AccountId owner, st
     };
     const Result<> replaced = co_await gateway::UpdateRecord<AccessList>(site->mail, owner, {}, replace);
     if (replaced || replaced.error().code() != base::Errc::kLimit) co_return replaced;
-    CO_RETURN_IF_ERROR(co_await NoteLackOfRoom(site, owner, user.id));
   }
+  CO_RETURN_IF_ERROR(co_await NoteUnguarded(site, owner, user.id));
   co_return co_await gateway::RevokeRights(site->mail, owner, user.address);
 }
 
 Task<Result<>> AddPlaceholder(const Site* site, store::AccountId owner, store::AccountId user, AccessList detached,
                               bool may_be_in_group) {
-  if (!site->mail->AllNodesHaveVersion(kVersionWithPlaceholders)) co_return Result<>();
+  if (!site->mail->AllNodesHaveVersion(kVersionWithPlaceholders)) co_return co_await NoteUnguarded(site, owner, user);
   const std::string placeholder = RemovedAddressOf(user);
   for (store::Grant& grant : detached.grants) grant.user = placeholder;
   store::Rights on_all = detached.RightsOf(placeholder, store::kAllMailboxes);
@@ -86,7 +86,7 @@ Task<Result<>> AddPlaceholder(const Site* site, store::AccountId owner, store::A
   };
   const Result<> added = co_await gateway::UpdateRecord<AccessList>(site->mail, owner, {}, add);
   if (added || added.error().code() != base::Errc::kLimit) co_return added;
-  co_return co_await NoteLackOfRoom(site, owner, user);
+  co_return co_await NoteUnguarded(site, owner, user);
 }
 
 Task<Result<bool>> LacksPlaceholder(const Site* site, const AccountChange* change, store::AccountId owner) {

@@ -27,7 +27,8 @@ async::Task<base::Result<>> ReplaceByPlaceholder(const Site* site, store::Accoun
 async::Task<base::Result<>> AddPlaceholder(const Site* site, store::AccountId owner, store::AccountId user,
                                            store::AccessList detached, bool may_be_in_group);
 
-// Whether the owner's mail was unguarded while the returning user was away: the user was purged, or the list was full.
+// Whether the owner's mail was unguarded while the returning user was away: the user was purged, the list was full, or
+// the cluster had older nodes.
 async::Task<base::Result<bool>> LacksPlaceholder(const Site* site, const AccountChange* change, store::AccountId owner);
 
 // Takes the user's placeholder out of `list`, and returns `detached` with the placeholder's grants on single folders.
