@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "queue/decision.h"
 #include "replog/waiting_copies.h"
 
 namespace queue {
@@ -129,11 +130,15 @@ Lane MailQueue::State::LaneOf(const std::string& destination) const {
   return options.lane_of ? options.lane_of(destination) : Lane::kLocal;
 }
 
+// A copy that waits for another reason than space, such as a quota, could defer everybody's mail for days.
 std::size_t MailQueue::State::CountWaitingCopies(const MailState& mail) const {
   const mail::Envelope envelope = mail.Envelope(strings);
   std::size_t count = 0;
   for (std::size_t i = 0; i < envelope.recipients.size(); ++i) {
-    if (mail.recipients()[i].state == RecipientState::kWaiting && IsLocal(envelope.recipients[i].address)) count += 1;
+    const RecipientSlot& slot = mail.recipients()[i];
+    if (slot.state != RecipientState::kWaiting || !IsLocal(envelope.recipients[i].address)) continue;
+    const std::optional<Attempt> last = Attempt::Decode(strings.Text(slot.attempt));
+    if (slot.attempts == 0 || (last && last->status == kMailSystemFull)) count += 1;
   }
   return count;
 }

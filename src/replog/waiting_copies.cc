@@ -56,8 +56,8 @@ base::Result<> WaitingCopies::CheckRoomFor(std::uint64_t bytes) const {
   if (spare_segments * PackedBytesPerSegment(space) >= reserve)
     return context_->volume->Admit(mffs::Stream::kMailbox, reserve, mffs::Need::kAccepted);
   return base::Error(base::Errc::kNoSpace,
-                     fmt::format("the volume has no space beside the {} bytes that queued mail needs for its delivery; "
-                                 "purge mail, or make the volume larger with `posthorn mffs grow`",
+                     fmt::format("the volume has no space beside the {} bytes that queued mail needs for its delivery "
+                                 "(see `posthorn queue list`)",
                                  reserve));
 }
 

@@ -91,12 +91,15 @@ class DefaultSite(NodeProcess):
         self.dns.add(domain, "TXT", f"v=spf1 ip6:{PERMITTED} -all")
         self.dns.add(f"_dmarc.{domain}", "TXT", f"v=DMARC1; {dmarc}")
 
-    def receive(self, text: str, to: str | list[str] = ANN, sender: str = PARTNER, client: str = PERMITTED) -> None:
+    def receive(self, text: str, to: str | list[str] = ANN, sender: str = PARTNER, client: str = PERMITTED,
+                declares_size: bool = True) -> None:
         """Mail from another server, whose address is `client`. A refusal raises an SMTPException."""
         with smtplib.SMTP(local_hostname="mx.far.test") as smtp:
             smtp.sock = socket.create_connection(("127.0.0.1", self.ports["smtp"]), 60, (BALANCER, 0))
             smtp.send(f"PROXY TCP6 {client} 2001:db8::1 40000 25\r\n")
             smtp.getreply()
+            if not declares_size:
+                smtp.helo()
             smtp.sendmail(sender, to, text.encode())
 
     def submit(self, text: str, to: str | list[str] = PARTNER, login: str = ANN, sender: str | None = None) -> None:

@@ -40,6 +40,10 @@ def warnings_of(site):
     return " ".join(row["warning"] for row in site.call("status")["warnings"])
 
 
+def with_attachment(subject, size):
+    return message(subject, fields=BINARY, body=base64.encodebytes(os.urandom(size)).decode().replace("\n", "\r\n"))
+
+
 class VolumeTest(unittest.TestCase):
     def test_it_grows_as_far_as_its_file_system_allows(self):
         site = self.enterContext(DefaultSite())
@@ -76,6 +80,15 @@ class VolumeTest(unittest.TestCase):
         self.assertEqual([row["address"] for row in site.call("user.removed")["accounts"]], [ANN])
         self.assertEqual(purge("0"), {"accounts": 1, "mails": 2})
 
+    def test_mail_that_waits_for_a_quota_defers_no_other_mail(self):
+        site = self.enterContext(DefaultSite({"volume.size": "128MiB", "volume.size_max": 0}))
+        site.run("user", "quota", BOB, "--bytes", "16MiB")
+        for number in range(4):
+            site.receive(with_attachment(f"large {number}", 8_000_000), [ANN, BOB], declares_size=False)
+            wait_until(lambda sent=number + 1: len(site.mails("INBOX", ANN)) + len(site.mails("Junk", ANN)) >= sent, "Ann's copy")
+        wait_until(lambda: json.dumps(site.call("queue.list")).count("4.2.2") >= 3, "Bob's deferred copies")
+        site.receive(message("small"), [ANN])
+
     def test_all_mail_that_a_filling_one_has_accepted_arrives(self):
         site = self.enterContext(DefaultSite({"volume.size": "64MiB", "volume.size_max": 0}))
         accepted = set()
@@ -84,8 +97,7 @@ class VolumeTest(unittest.TestCase):
             with self.assertRaisesRegex(smtplib.SMTPException, r"\b45\d\b"):
                 while True:
                     subject = f"mail {len(accepted)}"
-                    attachment = base64.encodebytes(os.urandom(size)).decode().replace("\n", "\r\n")
-                    site.receive(message(subject, fields=BINARY, body=attachment), [ANN, BOB])
+                    site.receive(with_attachment(subject, size), [ANN, BOB])
                     accepted.add(subject)
         self.assertTrue(accepted)
         wait_until(lambda: site.call("status")["queue"]["mails"] == 0, "an empty queue")
