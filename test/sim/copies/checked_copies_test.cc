@@ -63,12 +63,12 @@ class CheckedCopies : public MailCopies {
     for (int n = 0; n < 900; ++n) Do(StoreOf(1).CreateMailbox(account.id, std::to_string(n) + std::string(200, 'x')));
     mail::Envelope envelope;
     envelope.sender = "sender@example.test";
+    // The large mail has one recipient, because the queue keeps room for each of its copies.
+    envelope.recipients.push_back({.address = "first@example.org"});
+    harmed_ = {StoreOf(1).PartitionOf(kAlice), Do(queue::EnqueueText(&QueueOf(1), envelope, kLarge)).partition};
     for (int n = 0; n < 100; ++n)
       envelope.recipients.push_back({.address = std::string(50, 'b') + std::to_string(n) + "@example.org"});
-    for (std::size_t n = 0; n < kQueued; ++n) {
-      harmed_ = {StoreOf(1).PartitionOf(kAlice),
-                 Do(queue::EnqueueText(&QueueOf(1), envelope, n == 0 ? kLarge : "small")).partition};
-    }
+    for (std::size_t n = 1; n < kQueued; ++n) Do(queue::EnqueueText(&QueueOf(1), envelope, "small"));
     AwaitSecond();
     for (const std::uint32_t node : {1, 2}) {
       for (const PartitionId partition : harmed_) Do(rig().at(node).log->SnapshotNow(partition));
