@@ -167,7 +167,7 @@ async::Task<base::Result<>> ModelKeeper::PutRaisedThreshold(learn::EarnedThresho
   std::string bytes;
   base::Encoder out(bytes);
   earned.Write(&out);
-  return store_->PutSiteValue(std::string(store::kRaisedThresholdName), std::move(bytes));
+  co_return co_await store_->PutSiteValue(std::string(store::kRaisedThresholdName), std::move(bytes));
 }
 
 base::Result<> ModelKeeper::CheckThatAllWasRead() const {
