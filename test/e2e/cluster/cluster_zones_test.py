@@ -12,6 +12,7 @@ import unittest
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import OLDER, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.posthorn_node import POSTHORN, wait_until
+from storage.packing import await_packed
 
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import form, map_voters, partition_of, settle
@@ -102,6 +103,8 @@ class ZonesTest(ClusterCase):
         other = others[0]
         self.store_files(other, 1_500_000, is_shared=False)
         settle(nodes)
+        # What the node packs after its restart would count as written.
+        await_packed(first)
         placement = other.call("cluster.map")["partitions"]
         self.assertIn("Node 1 can be stopped", other.run("cluster", "maintenance", "1", "--for", "1h").stdout)
         self.assertEqual(row_of(other, 1)["leads"], 0)
