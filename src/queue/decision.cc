@@ -47,7 +47,11 @@ Attempt RecipientOutcome::ToAttempt() const {
 }
 
 bool LacksSpace(const RecipientOutcome& outcome) {
-  return outcome.status == kMailSystemFull && outcome.remote_mta.empty();
+  return LacksSpace(Attempt{.status = outcome.status, .is_remote = !outcome.remote_mta.empty()});
+}
+
+bool LacksSpace(const Attempt& attempt) {
+  return attempt.status == kMailSystemFull && !attempt.is_remote;
 }
 
 Decision Decide(const RecipientOutcome& outcome, const Trial& trial, base::Random* random) {

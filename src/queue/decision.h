@@ -23,6 +23,7 @@ struct Trial {
 
 // Whether our own storage had no space for the recipient's copy.
 bool LacksSpace(const RecipientOutcome& outcome);
+bool LacksSpace(const Attempt& attempt);
 
 // Delivered, tried again later, or held with the reason. A recipient that LacksSpace() is never given up.
 Decision Decide(const RecipientOutcome& outcome, const Trial& trial, base::Random* random);

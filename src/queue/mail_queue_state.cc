@@ -133,12 +133,12 @@ Lane MailQueue::State::LaneOf(const std::string& destination) const {
 // A copy that waits for another reason than space, such as a quota, could defer everybody's mail for days.
 std::size_t MailQueue::State::CountWaitingCopies(const MailState& mail) const {
   const mail::Envelope envelope = mail.Envelope(strings);
+  const std::size_t count_max = replog::WaitingCopies::Of(log).CountedCopiesMax();
   std::size_t count = 0;
-  for (std::size_t i = 0; i < envelope.recipients.size(); ++i) {
+  for (std::size_t i = 0; i < envelope.recipients.size() && count < count_max; ++i) {
     const RecipientSlot& slot = mail.recipients()[i];
     if (slot.state != RecipientState::kWaiting || !IsLocal(envelope.recipients[i].address)) continue;
-    const std::optional<Attempt> last = Attempt::Decode(strings.Text(slot.attempt));
-    if (slot.attempts == 0 || (last && last->status == kMailSystemFull)) count += 1;
+    if (slot.attempts == 0 || LacksSpace(Attempt::Decode(strings.Text(slot.attempt)).value_or(Attempt()))) count += 1;
   }
   return count;
 }

@@ -34,8 +34,10 @@ class Log::Engine {
   Proposals* proposals() { return &proposals_; }
   ReplicaLog* replicas() { return &replicas_; }
   async::Task<base::Result<Committed>> Propose(PartitionId partition, Draft draft, Until until) {
-    if (auto admitted = waiting_copies_.Admit(draft.stream, draft.need); !admitted && draft.body.size_bytes() > 0)
-      return Refuse(std::move(admitted).error());
+    if (draft.body.size_bytes() > 0) {
+      if (auto admitted = waiting_copies_.Admit(draft.stream, draft.need); !admitted)
+        return Refuse(std::move(admitted).error());
+    }
     if (SharedMessages::LacksParts(draft.body)) return WritePartsAndPropose(partition, std::move(draft), until);
     // Queued mail is mostly gone within a second.
     if (!PartitionTable::IsQueue(partition)) draft.body.Compress();

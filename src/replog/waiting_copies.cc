@@ -1,6 +1,7 @@
 #include "replog/waiting_copies.h"
 
 #include <algorithm>
+#include <limits>
 
 #include <fmt/format.h>
 
@@ -15,6 +16,10 @@ WaitingCopies& WaitingCopies::Of(Log* log) {
 
 bool WaitingCopies::Counts(std::uint64_t size_bytes) {
   return size_bytes > BodyWriter::kPartBytes;
+}
+
+std::size_t WaitingCopies::CountedCopiesMax() const {
+  return context_->chunks->MayPack() ? 1 : std::numeric_limits<std::size_t>::max();
 }
 
 void WaitingCopies::Put(PartitionId partition, Index index, std::uint64_t size_bytes, std::size_t copies) {
@@ -42,7 +47,7 @@ base::Result<> WaitingCopies::AdmitCopies(std::uint64_t size_bytes, std::size_t 
 }
 
 std::uint64_t WaitingCopies::BytesOfCopies(std::uint64_t size_bytes, std::size_t copies) const {
-  return context_->chunks->MayPack() ? size_bytes : size_bytes * copies;
+  return size_bytes * std::min(copies, CountedCopiesMax());
 }
 
 base::Result<> WaitingCopies::CheckRoomFor(std::uint64_t bytes) const {

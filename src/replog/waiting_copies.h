@@ -27,6 +27,8 @@ class WaitingCopies {
 
   // Whether a mail is large enough to count. The copies of a smaller one fit into the volume's fixed reserve.
   static bool Counts(std::uint64_t size_bytes);
+  // Returns how many copies of one mail take space of their own: one, if the log shares their bytes.
+  std::size_t CountedCopiesMax() const;
 
   // The mail of this queue entry waits for `copies` local recipients. That replaces what was known of it.
   void Put(PartitionId partition, Index index, std::uint64_t size_bytes, std::size_t copies);
