@@ -97,6 +97,23 @@ async::Task<base::Result<QueueId>> MailQueue::Enqueue(mail::Envelope envelope, r
 async::Task<base::Result<QueueId>> MailQueue::EnqueueInto(replog::PartitionId partition, mail::Envelope envelope,
                                                           replog::Body body, std::string mark,
                                                           std::optional<base::WallTime> date) {
+  // The date may be from a node whose clock has jumped since its last heartbeat.
+  if (date) base::NotePeerTime(*state_->clock, *date);
+  const mffs::Need need = mail::IsNotice(envelope.origin) ? mffs::Need::kAccepted : mffs::Need::kNew;
+  const base::WallTime queued_at = date.value_or(state_->clock->WallNow());
+  return Add(partition, {.queued_at = queued_at, .envelope = std::move(envelope), .mark = std::move(mark)},
+             std::move(body), need);
+}
+
+async::Task<base::Result<QueueId>> MailQueue::EnqueueAccepted(replog::PartitionId partition, mail::Envelope envelope,
+                                                              replog::Body body) {
+  return Add(partition, {.queued_at = state_->clock->WallNow(), .envelope = std::move(envelope)}, std::move(body),
+             mffs::Need::kAccepted);
+}
+
+async::Task<base::Result<QueueId>> MailQueue::Add(replog::PartitionId partition, EnqueueEntry entry, replog::Body body,
+                                                  mffs::Need need) {
+  mail::Envelope& envelope = entry.envelope;
   if (envelope.recipients.empty() || envelope.recipients.size() > state_->options.recipients_max) {
     co_return base::Error(base::Errc::kInvalid,
                           fmt::format("a queued mail has 1 to {} recipients, not {}", state_->options.recipients_max,
@@ -106,8 +123,8 @@ async::Task<base::Result<QueueId>> MailQueue::EnqueueInto(replog::PartitionId pa
     co_return base::Error(base::Errc::kBusy, "the queue is full");
   }
   // An attempt that comes too late stays out of the log, where a mail without its ticket would be held.
-  if (TicketMark::Decode(mark)) {
-    const QueuePartition::Ticket ticket = state_->Of(partition).state->CheckTicket(mark);
+  if (TicketMark::Decode(entry.mark)) {
+    const QueuePartition::Ticket ticket = state_->Of(partition).state->CheckTicket(entry.mark);
     if (ticket == QueuePartition::Ticket::kVoid || ticket == QueuePartition::Ticket::kUnknown)
       co_return base::Error(base::Errc::kBusy, "the ticket of this mail is not open");
   }
@@ -115,20 +132,15 @@ async::Task<base::Result<QueueId>> MailQueue::EnqueueInto(replog::PartitionId pa
   draft.type = static_cast<std::uint8_t>(EntryType::kEnqueue);
   draft.cls = envelope.cls;
   draft.stream = StreamOf(envelope.cls);
-  if (mail::IsNotice(envelope.origin)) draft.need = mffs::Need::kAccepted;
-  if (draft.need == mffs::Need::kNew && replog::WaitingCopies::Counts(body.size_bytes())) {
+  draft.need = need;
+  if (need == mffs::Need::kNew && replog::WaitingCopies::Counts(body.size_bytes())) {
     const auto is_local = [this](const mail::Recipient& recipient) { return state_->IsLocal(recipient.address); };
     const auto copies = static_cast<std::size_t>(std::ranges::count_if(envelope.recipients, is_local));
     CO_RETURN_IF_ERROR(replog::WaitingCopies::Of(state_->log).AdmitCopies(body.size_bytes(), copies));
   }
-  const base::WallTime queued_at = date.value_or(state_->clock->WallNow());
-  // The date may be from a node whose clock has jumped since its last heartbeat.
-  if (date) base::NotePeerTime(*state_->clock, *date);
   // Until a node that has just started knows the cluster's version, its log would refuse a typed enqueue entry.
-  draft.meta = EnqueueEntry{.queued_at = queued_at,
-                            .envelope = InForm(FormKnownTo(*state_->log, partition), std::move(envelope)),
-                            .mark = std::move(mark)}
-                   .Encode();
+  envelope = InForm(FormKnownTo(*state_->log, partition), std::move(envelope));
+  draft.meta = entry.Encode();
   draft.body = std::move(body);
   ASSIGN_OR_CO_RETURN(const replog::Committed committed,
                       co_await state_->log->ProposeCommitted(partition, std::move(draft)));

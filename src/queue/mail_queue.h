@@ -221,6 +221,9 @@ class MailQueue final : public replog::StateMachine {
   async::Task<base::Result<QueueId>> EnqueueInto(replog::PartitionId partition, mail::Envelope envelope,
                                                  replog::Body body, std::string mark = {},
                                                  std::optional<base::WallTime> date = {});
+  // Queues accepted mail again, for other recipients. A volume that defers new mail still has room for it.
+  async::Task<base::Result<QueueId>> EnqueueAccepted(replog::PartitionId partition, mail::Envelope envelope,
+                                                     replog::Body body);
   replog::BodyWriter NewBody(mail::Class cls);
 
   // A partition of a node's queue gives claims, for as long as the log leads it or until Rest(). May be called again.
@@ -379,6 +382,8 @@ class MailQueue final : public replog::StateMachine {
  private:
   class State;
 
+  async::Task<base::Result<QueueId>> Add(replog::PartitionId partition, EnqueueEntry entry, replog::Body body,
+                                         mffs::Need need);
   mail::Envelope EnvelopeOf(const MailState& mail) const;
   QueuedMail Describe(QueueId id, const MailState& mail) const;
   // Ends its rest.

@@ -122,7 +122,7 @@ async::Task<base::Result<>> Rerouter::SendOn(const Copy* copy, std::vector<routi
   const bool is_named = std::ranges::find(envelope.aliases, before.address) != envelope.aliases.end();
   if (!is_named) envelope.aliases.push_back(before.address);
   ASSIGN_OR_CO_RETURN(replog::Body body, co_await copy->bytes->Copy(claim->cls, queue_->NewNoticeBody()));
-  CO_RETURN_IF_ERROR(co_await queue_->EnqueueInto(claim->id.partition, std::move(envelope), std::move(body)));
+  CO_RETURN_IF_ERROR(co_await queue_->EnqueueAccepted(claim->id.partition, std::move(envelope), std::move(body)));
   co_return base::Result<>();
 }
 
