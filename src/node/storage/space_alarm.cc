@@ -1,6 +1,7 @@
 #include "node/storage/space_alarm.h"
 
 #include <chrono>
+#include <utility>
 
 #include "replog/spare_space.h"
 
@@ -12,6 +13,11 @@ SpaceShortage ShortageOf(mffs::SpaceLevel level, const mffs::SpaceStatus& larges
   const auto margin = static_cast<std::int64_t>(largest.capacity_bytes / 100 * kMarginPercent);
   if (replog::BytesUntilDeferral(largest) >= margin) return SpaceShortage::kNone;
   return level == mffs::SpaceLevel::kNewRefused ? SpaceShortage::kFull : SpaceShortage::kNearlyFull;
+}
+
+SpaceShortage SpaceAlarm::Check(SpaceShortage by_level, bool defers_new_mail) {
+  const bool deferred_before = std::exchange(deferred_at_last_check_, defers_new_mail);
+  return defers_new_mail && deferred_before ? SpaceShortage::kFull : by_level;
 }
 
 bool SpaceAlarm::IsDue(SpaceShortage shortage, base::SteadyTime now) const {

@@ -17,10 +17,14 @@ SpaceShortage ShortageOf(mffs::SpaceLevel level, const mffs::SpaceStatus& larges
 // A mail is due when the shortage gets worse than the last mail has said, and again after a day.
 class SpaceAlarm {
  public:
+  // Returns the shortage to report at this check. The room for the copies of queued mail defers new mail at any level,
+  // mostly for a moment. The volume counts as full once two checks in a row have found new mail deferred.
+  SpaceShortage Check(SpaceShortage by_level, bool defers_new_mail);
   bool IsDue(SpaceShortage shortage, base::SteadyTime now) const;
   void NoteMailed(SpaceShortage shortage, base::SteadyTime now);
 
  private:
+  bool deferred_at_last_check_ = false;
   SpaceShortage mailed_ = SpaceShortage::kNone;
   base::SteadyTime mailed_at_{};
 };

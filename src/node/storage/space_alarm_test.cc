@@ -22,6 +22,15 @@ TEST(SpaceAlarm, AShortageBeginsBeforeMailIsDeferredUnlessTheVolumeCanGrow) {
   EXPECT_EQ(ShortageOf(mffs::SpaceLevel::kNewRefused, VolumeFilledTo(20)), kNone);
 }
 
+TEST(SpaceAlarm, AVolumeIsFullOnceTwoChecksInARowFindNewMailDeferred) {
+  SpaceAlarm alarm;
+  EXPECT_EQ(alarm.Check(kNone, true), kNone);
+  EXPECT_EQ(alarm.Check(kNone, false), kNone);
+  EXPECT_EQ(alarm.Check(kNearlyFull, true), kNearlyFull);
+  EXPECT_EQ(alarm.Check(kNone, true), kFull);
+  EXPECT_EQ(alarm.Check(kNone, false), kNone);
+}
+
 TEST(SpaceAlarm, MailsWhenItGetsWorseAndOtherwiseOnceADay) {
   const base::SteadyTime start(std::chrono::days(3));
   SpaceAlarm alarm;

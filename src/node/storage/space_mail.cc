@@ -41,15 +41,12 @@ async::Task<base::Result<>> MailShortage(Node::Parts* parts, SpaceShortage short
 async::Task<void> MailSpaceShortages(Node::Parts* parts) {
   SpaceAlarm alarm;
   bool has_failed = false;
-  bool had_room = true;
   for (;;) {
     co_await async::Sleep(kShortageCheckedEvery);
-    // The room for the copies of queued mail defers new mail at any level, but mostly for a moment only.
     const base::Result<> room = parts->log->CheckRoom(mffs::Stream::kTransit, 0);
-    const bool has_room = room || room.error().code() != base::Errc::kNoSpace;
-    SpaceShortage shortage = ShortageOf(parts->volume->Status().space_level, parts->volume_growth->Largest());
-    if (!has_room && !had_room) shortage = SpaceShortage::kFull;
-    had_room = has_room;
+    const SpaceShortage shortage =
+        alarm.Check(ShortageOf(parts->volume->Status().space_level, parts->volume_growth->Largest()),
+                    !room && room.error().code() == base::Errc::kNoSpace);
     const base::SteadyTime now = parts->world.clock->SteadyNow();
     if (!alarm.IsDue(shortage, now)) continue;
     const base::Result<> mailed = co_await MailShortage(parts, shortage);
