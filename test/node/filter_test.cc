@@ -33,9 +33,7 @@ class NodeFilter : public testing::Test {
     ASSERT_TRUE(BeginSmtp(&smtp));
     ASSERT_EQ(SendMail(&smtp, accounts_, text).substr(0, 3), "250");
   }
-  void AwaitEmptyQueue() {
-    ASSERT_TRUE(Until([this] { return rig_->QueuedMails() == 0; }));
-  }
+  void AwaitEmptyQueue() { ASSERT_TRUE(rig_->AwaitEmptyQueue()); }
   std::size_t MailsIn(const std::string& account, std::string_view mailbox) {
     Client imap(rig_->port("imap"));
     EXPECT_TRUE(BeginImap(&imap, account));

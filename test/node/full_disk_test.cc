@@ -270,7 +270,7 @@ TEST_F(NodeFullDisk, SuspectMailIsRefusedFirstThenAllAndRoomIsUsedAgainByItself)
 
   // What the queue could not deliver meanwhile it delivers when it is due again; here that is now.
   rig_->Run(RequeueAll(&rig_->queue()));
-  EXPECT_TRUE(Until([this] { return rig_->QueuedMails() == 0; })) << rig_->QueuedMails() << " mails stay in the queue";
+  EXPECT_TRUE(rig_->AwaitEmptyQueue()) << rig_->QueuedMails() << " mails stay in the queue";
 
   // Told in a few lines, whatever the clients heard hundreds of times: a small volume goes to and fro.
   const std::vector<std::string> told = lines.all();

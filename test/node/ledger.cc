@@ -35,7 +35,8 @@ Findings Compare(NodeRig* rig, const Ledger& ledger) {
     findings.problems.push_back("the node does not start: " + rig->start_error());
     return findings;
   }
-  if (!QueueDrains(rig)) findings.problems.push_back(fmt::format("{} mails stay in the queue", rig->QueuedMails()));
+  if (!rig->AwaitEmptyQueue())
+    findings.problems.push_back(fmt::format("{} mails stay in the queue", rig->QueuedMails()));
   CompareSmtp(rig, ledger.smtp, &findings);
   CompareAccount(rig, ledger.imap, &findings);
   CompareAccount(rig, ledger.pop3, &findings);
@@ -68,10 +69,6 @@ std::string Difference(const Mailboxes& actual, const Mailboxes& expected) {
 }
 
 namespace {
-
-bool QueueDrains(NodeRig* rig) {
-  return Until([rig] { return rig->QueuedMails() == 0; });
-}
 
 void CompareSmtp(NodeRig* rig, const SmtpRecord& record, Findings* findings) {
   const Copies copies = CountCopies(rig, record, findings);

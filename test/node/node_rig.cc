@@ -10,6 +10,7 @@
 #include "base/guarded.h"
 #include "base/log.h"
 #include "base/random.h"
+#include "node/client.h"
 #include "node/sessions/listeners.h"
 
 namespace node {
@@ -145,6 +146,10 @@ std::uint16_t NodeRig::port(std::string_view protocol) const {
 
 std::uint64_t NodeRig::QueuedMails() {
   return OnShard([this] { return node_->parts().queue->Status().mails; });
+}
+
+bool NodeRig::AwaitEmptyQueue() {
+  return Until([this] { return QueuedMails() == 0; });
 }
 
 void NodeRig::AddAccount(std::string address) {

@@ -123,6 +123,8 @@ class NodeRig {
   // ... to here.
   // Mails that the queue holds now.
   std::uint64_t QueuedMails();
+  // Returns whether the queue has become empty within kPatience.
+  bool AwaitEmptyQueue();
 
   // An account whose password is kPassword, with a hash that is quick to verify.
   void AddAccount(std::string address);

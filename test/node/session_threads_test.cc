@@ -112,7 +112,7 @@ class NodeSessionThreads : public testing::Test {
 
   // What is in the INBOXes, once the queue is empty.
   Expected Found() {
-    EXPECT_TRUE(Until([this] { return rig_.QueuedMails() == 0; }));
+    EXPECT_TRUE(rig_.AwaitEmptyQueue());
     Expected found;
     for (const std::string& address : kAddresses) {
       Client imap(rig_.port("imap"));

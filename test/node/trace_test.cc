@@ -39,9 +39,7 @@ class NodeTrace : public testing::Test {
     ASSERT_TRUE(BeginSmtp(&smtp));
     ASSERT_EQ(SendMail(&smtp, recipients, "Subject: traced\r\n\r\nhello\r\n", sender).substr(0, 3), "250");
   }
-  void AwaitEmptyQueue() {
-    ASSERT_TRUE(Until([this] { return rig_->QueuedMails() == 0; }));
-  }
+  void AwaitEmptyQueue() { ASSERT_TRUE(rig_->AwaitEmptyQueue()); }
   void Restart() {
     Wreck wreck = rig_->TakeWreck(1, IndexFate::kKept);
     rig_.reset();

@@ -7,6 +7,7 @@ When root runs the tests, the node runs as nobody, who must be able to reach any
 import contextlib
 import email
 import email.message
+import email.policy
 import email.utils
 import imaplib
 import json
@@ -38,6 +39,13 @@ TLS = ssl._create_unverified_context()  # The certificate is self-signed.
 def message(subject: str, author: str = PARTNER, to: str = ANN, fields: str = "", body: str = TEXT) -> str:
     return (f"From: {author}\r\nTo: {to}\r\nDate: {email.utils.formatdate()}\r\n"
             f"Message-ID: {email.utils.make_msgid(domain='far.test')}\r\nSubject: {subject}\r\n{fields}\r\n{body}")
+
+
+def with_files(subject: str, files: dict[str, bytes]) -> str:
+    mail = email.message_from_string(message(subject), policy=email.policy.SMTP)
+    for name, content in files.items():
+        mail.add_attachment(content, "application", "octet-stream", filename=name)
+    return mail.as_string()
 
 
 def keys_of_the_guide() -> dict[str, Any]:

@@ -1,7 +1,6 @@
 """What is proven about a message outweighs its friendly words, on a site that changes no setting."""
 
 import base64
-import email.policy
 import gzip
 import io
 import lzma
@@ -13,7 +12,7 @@ import unittest
 import zipfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from defaults.default_site import ANN, BOB, PARTNER, STRANGER, TEXT, DefaultSite, message
+from defaults.default_site import ANN, BOB, PARTNER, STRANGER, TEXT, DefaultSite, message, with_files
 from fixtures.filter_servers import GTUBE, Clamd, Opendkim, Rspamd, has
 from fixtures.posthorn_node import wait_until
 from fixtures.run_tests import run_tests
@@ -45,13 +44,6 @@ def tar_of(files: dict[str, bytes]) -> bytes:
             entry.size = len(content)
             archive.addfile(entry, io.BytesIO(content))
     return packed.getvalue()
-
-
-def with_files(subject: str, files: dict[str, bytes]) -> str:
-    mail = email.message_from_string(message(subject), policy=email.policy.SMTP)
-    for name, content in files.items():
-        mail.add_attachment(content, "application", "octet-stream", filename=name)
-    return mail.as_string()
 
 
 def answer_to(site, text, **envelope):

@@ -14,13 +14,12 @@ import sys
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from defaults.default_site import ADMIN, ANN, BOB, PASSWORD, DefaultSite, message
+from defaults.default_site import ADMIN, ANN, BOB, PASSWORD, DefaultSite, message, with_files
 from fixtures.full_volume import UNPACKED_SIZE, heavy_mail
 from fixtures.posthorn_node import wait_until
 from fixtures.run_tests import run_tests
 
 CAROL, DAVE = "carol@example.org", "dave@example.org"
-BINARY = "MIME-Version: 1.0\r\nContent-Type: application/octet-stream\r\nContent-Transfer-Encoding: base64\r\n"
 
 
 def append(site, account, *subjects):
@@ -38,10 +37,6 @@ def expunge_first(site, account):
 
 def warnings_of(site):
     return " ".join(row["warning"] for row in site.call("status")["warnings"])
-
-
-def with_attachment(subject, size):
-    return message(subject, fields=BINARY, body=base64.encodebytes(os.urandom(size)).decode().replace("\n", "\r\n"))
 
 
 class VolumeTest(unittest.TestCase):
@@ -84,7 +79,7 @@ class VolumeTest(unittest.TestCase):
         site = self.enterContext(DefaultSite({"volume.size": "128MiB", "volume.size_max": 0}))
         site.run("user", "quota", BOB, "--bytes", "16MiB")
         for number in range(4):
-            site.receive(with_attachment(f"large {number}", 8_000_000), [ANN, BOB], declares_size=False)
+            site.receive(with_files(f"large {number}", {"scan.dat": bytes(4) + os.urandom(8_000_000)}), [ANN, BOB], declares_size=False)
             wait_until(lambda sent=number + 1: len(site.mails("INBOX", ANN)) + len(site.mails("Junk", ANN)) >= sent, "Ann's copy")
         wait_until(lambda: json.dumps(site.call("queue.list")).count("4.2.2") >= 3, "Bob's deferred copies")
         site.receive(message("small"), [ANN])
@@ -97,7 +92,7 @@ class VolumeTest(unittest.TestCase):
             with self.assertRaisesRegex(smtplib.SMTPException, r"\b45\d\b"):
                 while True:
                     subject = f"mail {len(accepted)}"
-                    site.receive(with_attachment(subject, size), [ANN, BOB])
+                    site.receive(with_files(subject, {"scan.dat": bytes(4) + os.urandom(size)}), [ANN, BOB])
                     accepted.add(subject)
         self.assertTrue(accepted)
         wait_until(lambda: site.call("status")["queue"]["mails"] == 0, "an empty queue")
