@@ -13,7 +13,6 @@ constexpr std::string_view kTokenField = "X-Token: ";
 // Copies by token and recipient.
 using Copies = std::map<std::string, std::map<std::string, std::uint32_t>>;
 
-bool QueueDrains(NodeRig* rig);
 void CompareSmtp(NodeRig* rig, const SmtpRecord& record, Findings* findings);
 Copies CountCopies(NodeRig* rig, const SmtpRecord& record, Findings* findings);
 void CountCopy(const SmtpRecord& record, const std::string& address, const std::string& text, Copies* copies,
