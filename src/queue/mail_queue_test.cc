@@ -3,8 +3,10 @@
 #include <gtest/gtest.h>
 
 #include "async/task_group.h"
+#include "mffs/volume_testing.h"
 #include "queue/queue_rig.h"
 #include "queue/testing.h"
+#include "replog/waiting_copies.h"
 
 namespace queue {
 namespace {
@@ -57,6 +59,17 @@ class MailQueueTest : public ::testing::Test {
     const auto id = Run(EnqueueText(&queue(), EnvelopeTo(std::move(recipients), cls), std::move(text)));
     EXPECT_TRUE(id.has_value()) << id.error().message();
     return *id;
+  }
+  // Queues a mail as new or as accepted. Its body is written alike in both cases, so only the queue can refuse it.
+  base::Result<QueueId> AddAs(mffs::Need need) {
+    const std::string text(200'000, 'x');
+    replog::BodyWriter writer = queue().NewNoticeBody();
+    RETURN_IF_ERROR(Run(writer.Write(text)));
+    ASSIGN_OR_RETURN(replog::Body body, Run(writer.Finish()));
+    const mail::Envelope envelope = EnvelopeTo({"a@x.test"});
+    if (need == mffs::Need::kNew)
+      return Run(queue().EnqueueInto(replog::kFirstQueuePartition, envelope, std::move(body)));
+    return Run(queue().EnqueueAccepted(replog::kFirstQueuePartition, envelope, std::move(body)));
   }
   Claim Take() { return Run(queue().NextClaim()); }
   void Finish(const Claim& claim, Outcome outcome, const std::string& answer = "answer") {
@@ -116,6 +129,32 @@ TEST_F(MailQueueTest, MailLeavesAVolumeThatHasNoRoomForOtherChanges) {
   EXPECT_TRUE(Run(queue().Remove(removed)).has_value());
   EXPECT_FALSE(queue().Show(delivered).has_value());
   EXPECT_EQ(queue().Status().mails, 0u);
+}
+
+TEST_F(MailQueueTest, AcceptedMailIsQueuedOnAVolumeThatDefersNewMail) {
+  // The rig's own volume is too small to keep segments for accepted mail (mffs::SegmentsForAccepted).
+  node_->Shut(false);
+  Start(mffs::FormattedImage(66u << 20));
+  base::Result<QueueId> added = AddAs(mffs::Need::kNew);
+  for (int n = 0; n < 1000 && added.has_value(); ++n) added = AddAs(mffs::Need::kNew);
+  ASSERT_FALSE(added.has_value());
+  EXPECT_EQ(added.error().code(), base::Errc::kNoSpace);
+
+  const base::Result<QueueId> accepted = AddAs(mffs::Need::kAccepted);
+  ASSERT_TRUE(accepted.has_value()) << accepted.error().message();
+  EXPECT_TRUE(queue().Show(*accepted).has_value());
+}
+
+TEST_F(MailQueueTest, AcceptedMailMayTakeTheRoomOfWaitingCopies) {
+  constexpr std::uint64_t kMoreThanTheVolume = 100u << 20;
+  replog::WaitingCopies::Of(node_->log.get())
+      .Put(replog::kFirstQueuePartition, replog::Index(1000), kMoreThanTheVolume, 1);
+  const base::Result<QueueId> added = AddAs(mffs::Need::kNew);
+  ASSERT_FALSE(added.has_value());
+  EXPECT_EQ(added.error().code(), base::Errc::kNoSpace);
+
+  const base::Result<QueueId> accepted = AddAs(mffs::Need::kAccepted);
+  EXPECT_TRUE(accepted.has_value()) << accepted.error().message();
 }
 
 // What decides whether a snapshot pays off: else the entries that emptied a long queue are replayed at every start, as
