@@ -10,6 +10,7 @@
 #include "mail/header/trace.h"
 #include "queue/delivery_log.h"
 #include "routing/testing.h"
+#include "store/full_volume_testing.h"
 #include "store/inbox_testing.h"
 
 namespace deliver {
@@ -102,6 +103,22 @@ TEST_F(LocalCourierTest, ARepeatedDeliveryDoesNotDouble) {
   for (int i = 0; i < 3; ++i) EXPECT_THAT(Deliver(claim), ElementsAre(Outcome::kDelivered, Outcome::kDelivered));
   EXPECT_THAT(bed_.Mails(kAlice), SizeIs(1));
   EXPECT_THAT(bed_.Mails(kBob), SizeIs(1));
+}
+
+// `posthorn status` has a warning for each listed account.
+TEST_F(LocalCourierTest, ListsAnAccountWhileItsCopyWaitsForSpace) {
+  const queue::QueueId id = bed_.Enqueue({"Alice+lists@example.test"});
+  const queue::Claim claim = bed_.NextClaim();
+  ASSERT_NO_FATAL_FAILURE(store::FillReserves(bed_.node()));
+  ASSERT_THAT(Deliver(claim), ElementsAre(Outcome::kRetryLater));
+
+  const std::vector<AccountsAtLimit::Waiting> waiting = courier_.accounts_at_limit().List();
+  ASSERT_THAT(waiting, SizeIs(1)) << outcomes_[0].answer;
+  EXPECT_EQ(waiting[0].account, kAlice);
+  EXPECT_THAT(waiting[0].why, HasSubstr("no space"));
+
+  bed_.node().Do(bed_.queue()->Remove(id));
+  EXPECT_THAT(courier_.accounts_at_limit().List(), IsEmpty());
 }
 
 TEST_F(LocalCourierTest, ARecipientWithoutAccountIsRejectedAndTheOthersAreServed) {
