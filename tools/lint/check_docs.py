@@ -69,7 +69,7 @@ PARTS = (
     Part("the reference", ("docs/reference/*",), 54_600),
     Part("the design pages and decisions", ("docs/design/*", "docs/decisions/*"), 51_000),
     Part("the formats", ("docs/format/*",), None),
-    Part("the benchmarks", ("docs/benchmarks.md",), 7_500),
+    Part("the benchmarks", ("docs/benchmarks.md",), 7_460),
     Part("the pages for contributors", ("*",), 9_300),
 )
 
