@@ -42,7 +42,8 @@ def message(subject: str, author: str = PARTNER, to: str = ANN, fields: str = ""
 
 
 def with_files(subject: str, files: dict[str, bytes]) -> str:
-    mail = email.message_from_string(message(subject), policy=email.policy.SMTP)
+    # Python drops the text of a message without a Content-Type when it gets an attachment.
+    mail = email.message_from_string(message(subject, fields="Content-Type: text/plain\r\n"), policy=email.policy.SMTP)
     for name, content in files.items():
         mail.add_attachment(content, "application", "octet-stream", filename=name)
     return mail.as_string()
