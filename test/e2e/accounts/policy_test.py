@@ -185,7 +185,10 @@ class LoginsTest(PolicyCase):
         preview = deputy.call("PATCH", domain, {"second_factor": "everybody", "dry_run": True})
         self.assertEqual({ALICE, BOB} & {row["address"] for row in preview["affected"]}, {BOB})
 
-        self.posthorn("policy", "set", "--password-length", "14")
+        self.assertRegex(self.posthorn("policy", "set", "--password-length", "14"), r"^SETTING +BEFORE +AFTER +SET BY\npassword-length +\d+ +14 +site\n$")
+        self.assertEqual(self.posthorn("policy", "set", "--password-length", "14"), "the policy has these values already\n")
+        implied = self.posthorn("policy", "set", "--account", BOB, "--imap", "forbidden", "--dry-run")
+        self.assertEqual(re.findall(r"(?m)^(\w+) +allowed +forbidden", implied), ["imap", "jmap", "dav"])
         self.posthorn("policy", "set", "--account", BOB, "--mails-per-hour", "none", "--exception")
         shown = self.posthorn("policy", "show", "--account", BOB)
         for line in ("password-length +14 +site", "pop3 +allowed +account", "mails-per-hour +none +account, as an exception"):

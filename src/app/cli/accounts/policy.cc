@@ -23,11 +23,18 @@ namespace json = boost::json;
 using base::Result;
 
 // Calls the operation of the site, or its twin for the domain or the account that an option names.
-Result<json::object> CallForHolder(CommandCall* call) {
-  std::string name(call->operation.name);
-  if (call->arguments.contains("domain")) name += "_domain";
-  if (call->arguments.contains("address")) name += "_account";
-  return call->Call(name, call->arguments);
+Result<json::object> CallForHolder(CommandCall* call, std::string name, json::object arguments) {
+  if (arguments.contains("domain")) name += "_domain";
+  if (arguments.contains("address")) name += "_account";
+  return call->Call(name, std::move(arguments));
+}
+
+Result<json::object> ReadPolicyOfHolder(CommandCall* call) {
+  json::object holder;
+  for (const char* const name : {"domain", "address"}) {
+    if (call->arguments.contains(name)) holder[name] = call->arguments.at(name);
+  }
+  return CallForHolder(call, std::string(op::PolicyShow::kDeclaration.name), std::move(holder));
 }
 
 // Replaces each argument NAME_file by the argument NAME with the text of that file.
@@ -60,23 +67,45 @@ std::string PolicyCell(const json::value& value) {
   return fmt::format("{}{}", text.substr(0, end), end < text.size() ? " ..." : "");
 }
 
+std::string OptionOfSetting(std::string name) {
+  std::ranges::replace(name, '_', '-');
+  return name;
+}
+
+std::string SourceOfSetting(const json::object& setting) {
+  const std::string name = TextOf(setting, "name");
+  const bool has_key = name.ends_with("_per_hour") || name == "from_check";
+  const std::string source = TextOf(setting, "source");
+  if (source == "configuration" && !has_key) return "default";
+  return FlagOf(setting, "exception") ? source + ", as an exception" : source;
+}
+
 std::string PolicyTable(const json::object& policy) {
   TextTable table({{"SETTING"}, {"VALUE"}, {"SET BY"}});
   for (const json::object& setting : RowsOf(policy, "settings")) {
-    std::string name = TextOf(setting, "name");
-    std::string text = PolicyCell(policy.at("effective").at(name));
-    const bool has_key = name.ends_with("_per_hour") || name == "from_check";
-    std::string source = TextOf(setting, "source");
-    if (source == "configuration" && !has_key) source = "default";
-    if (FlagOf(setting, "exception")) source += ", as an exception";
-    std::ranges::replace(name, '_', '-');
-    table.AddRow({std::move(name), std::move(text), std::move(source)});
+    const std::string name = TextOf(setting, "name");
+    table.AddRow({OptionOfSetting(name), PolicyCell(policy.at("effective").at(name)), SourceOfSetting(setting)});
   }
   return table.ToString();
 }
 
+// Lists the settings whose own or effective value differs, so also those that only follow another, as `jmap` follows
+// `imap`.
+std::string PolicyChangesTable(const json::object& before, const json::object& after) {
+  TextTable table({{"SETTING"}, {"BEFORE"}, {"AFTER"}, {"SET BY"}});
+  for (const json::object& setting : RowsOf(after, "settings")) {
+    const std::string name = TextOf(setting, "name");
+    const json::value* const old = before.at("effective").as_object().if_contains(name);
+    if (old == nullptr) continue;  // A node of an older release has answered the first call.
+    const json::value& value = after.at("effective").at(name);
+    if (*old == value && before.at(name) == after.at(name)) continue;
+    table.AddRow({OptionOfSetting(name), PolicyCell(*old), PolicyCell(value), SourceOfSetting(setting)});
+  }
+  return table.size() == 0 ? "the policy has these values already\n" : table.ToString();
+}
+
 Result<> ShowPolicyOfHolder(CommandCall* call) {
-  ASSIGN_OR_RETURN(const json::object policy, CallForHolder(call));
+  ASSIGN_OR_RETURN(const json::object policy, ReadPolicyOfHolder(call));
   if (!call->PrintsJson(policy)) call->invocation.out() << PolicyTable(policy);
   return {};
 }
@@ -102,16 +131,18 @@ std::string AffectedTable(const json::object& preview) {
 
 Result<> SetPolicyOfHolder(CommandCall* call) {
   RETURN_IF_ERROR(ReadPolicyFiles(call));
-  ASSIGN_OR_RETURN(json::object result, CallForHolder(call));
+  ASSIGN_OR_RETURN(const json::object before, ReadPolicyOfHolder(call));
+  const std::string name(call->operation.name);
+  ASSIGN_OR_RETURN(json::object result, CallForHolder(call, name, call->arguments));
   while (result.contains("next")) {
     call->arguments["after"] = result.at("next");
     json::array affected = std::move(result.at("affected").as_array());
-    ASSIGN_OR_RETURN(result, CallForHolder(call));
+    ASSIGN_OR_RETURN(result, CallForHolder(call, name, call->arguments));
     for (json::value& row : result.at("affected").as_array()) affected.push_back(std::move(row));
     result["affected"] = std::move(affected);
   }
   if (call->PrintsJson(result)) return {};
-  call->invocation.out() << PolicyTable(result) << (call->Flag("dry_run") ? AffectedTable(result) : "");
+  call->invocation.out() << PolicyChangesTable(before, result) << (call->Flag("dry_run") ? AffectedTable(result) : "");
   call->PrintWarnings(result);
   return {};
 }
