@@ -3,7 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "base/format.h"
+#include "base/printable.h"
 #include "mail/ascii.h"
 #include "mail/text/typed_text.h"
 
@@ -13,13 +17,13 @@ namespace {
 // Takes TOML apart as far as its texts and remarks need it.
 class Plainer {
  public:
-  explicit Plainer(std::string_view text) : rest_(text) {}
+  Plainer(std::string_view text, TomlComments comments) : rest_(text), comments_(comments) {}
 
   std::string Run() {
     out_.reserve(rest_.size());
     while (!rest_.empty()) {
       if (rest_.front() == '#') {
-        rest_.remove_prefix(std::min(rest_.find('\n'), rest_.size()));
+        TakeComment();
       } else if (rest_.front() == '"' || rest_.front() == '\'') {
         CopyText();
       } else {
@@ -43,6 +47,14 @@ class Plainer {
   void Copy(std::size_t bytes) {
     out_ += rest_.substr(0, bytes);
     rest_.remove_prefix(std::min(bytes, rest_.size()));
+  }
+
+  // TOML allows neither control characters nor other encodings than UTF-8 in a comment.
+  void TakeComment() {
+    const std::string_view comment = rest_.substr(0, rest_.find('\n'));
+    if (comments_ == TomlComments::kKeep)
+      out_ += base::ReplaceUnprintable(mail::TextOfFile(std::string(comment)), " ", "\t");
+    rest_.remove_prefix(comment.size());
   }
 
   void TakeCharacter() {
@@ -83,13 +95,14 @@ class Plainer {
   }
 
   std::string_view rest_;
+  TomlComments comments_;
   std::string out_;
 };
 
 }  // namespace
 
-std::string PlainToml(std::string_view bytes) {
-  return Plainer(mail::LabelledTextOfFile(std::string(bytes))).Run();
+std::string PlainToml(std::string_view bytes, TomlComments comments) {
+  return Plainer(mail::LabelledTextOfFile(std::string(bytes)), comments).Run();
 }
 
 std::string TomlString(std::string_view text) {
@@ -102,6 +115,11 @@ std::string TomlString(std::string_view text) {
     }
   }
   return quoted + '"';
+}
+
+std::string TomlList(std::vector<std::string> texts) {
+  for (std::string& text : texts) text = TomlString(text);
+  return fmt::format("[{}]", fmt::join(texts, ", "));
 }
 
 }  // namespace node

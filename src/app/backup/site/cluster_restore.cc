@@ -32,10 +32,10 @@
 #include "net/ip_text.h"
 #include "node/backup/node_contents.h"
 #include "node/cluster/cluster.h"
+#include "node/cluster/config_relocation.h"
 #include "node/cluster/hosting.h"
 #include "node/cluster/restored_cluster.h"
 #include "node/cluster/shared_config/config_subscriber.h"
-#include "node/config/config_relocation.h"
 
 namespace app {
 namespace {

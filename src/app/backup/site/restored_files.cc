@@ -14,8 +14,8 @@
 #include "base/replace_file.h"
 #include "node/backup/node_contents.h"
 #include "node/cluster/shared_config/shared_keys.h"
+#include "node/config/config_editor.h"
 #include "node/config/config_files.h"
-#include "node/config/config_relocation.h"
 #include "routing/included_files.h"
 
 namespace app {

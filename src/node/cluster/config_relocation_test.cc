@@ -1,4 +1,4 @@
-#include "node/config/config_relocation.h"
+#include "node/cluster/config_relocation.h"
 
 #include <gtest/gtest.h>
 
@@ -25,9 +25,9 @@ TEST(RelocateConfig, ChangesOnlyWhatBelongedToTheOldMachine) {
        "[smtp]\nlisten = [\"192.0.2.9:25\"]  # Für alle.\n"
        "[http]\nlisten = [\"127.0.0.1:2080\", \"10.0.0.9:2080\", \"[::]:2081\"]\n"
        "[cluster]\nlisten = [\"192.0.2.9:7771\"]\naddresses = []\nzone = \"\" # Rack.\n"},
-      {"a single node", "[mail]\ndomains = []\n", "cluster.listen = [\"192.0.2.9:7771\"]\n[mail]\ndomains = []\n"},
-      {"an empty table", "[cluster]", "[cluster]\nlisten = [\"192.0.2.9:7771\"]"},
-      {"dotted keys", "cluster.copies_min = 2\n", "cluster.listen = [\"192.0.2.9:7771\"]\ncluster.copies_min = 2\n"},
+      {"a single node", "[mail]\ndomains = []\n", "[mail]\ndomains = []\n\n[cluster]\nlisten = [\"192.0.2.9:7771\"]\n"},
+      {"an empty table", "[cluster]", "[cluster]\nlisten = [\"192.0.2.9:7771\"]\n"},
+      {"dotted keys", "cluster.copies_min = 2\n", "cluster.copies_min = 2\ncluster.listen = [\"192.0.2.9:7771\"]\n"},
   };
   for (const Case& one : cases) {
     EXPECT_EQ(RelocateConfig(one.before, PlaceAt("192.0.2.9:7771", "192.0.2.9")).value().text, one.after) << one.label;
@@ -41,19 +41,8 @@ TEST(RelocateConfig, BehindNatOnlyTheClusterListensOnAllInterfaces) {
 }
 
 TEST(RelocateConfig, RefusesWhatItCannotEdit) {
-  for (const char* const text : {"cluster = {copies_min = 2}\n", "[cluster"}) {
+  for (const char* const text : {"cluster = 2\n", "[cluster"}) {
     EXPECT_FALSE(RelocateConfig(text, PlaceAt("192.0.2.9:7770", "192.0.2.9"))) << text;
-  }
-}
-
-TEST(WithoutRemovedKeys, TurnsOnlyTheLineOfSuchAKeyIntoAComment) {
-  EXPECT_EQ(WithoutRemovedKeys("# Für alle.\n[http]\nqueue_clients = \"all\"  # Ours.\nlisten = []\n"),
-            "# Für alle.\n[http]\n# queue_clients = \"all\"  # Ours.\nlisten = []\n");
-  EXPECT_EQ(WithoutRemovedKeys("http.queue_clients = 'all'\r\ndev = true\r\n"),
-            "# http.queue_clients = 'all'\r\ndev = true\r\n");
-  for (const char* const kept : {"http = {listen = [], queue_clients = \"all\"}\n", "[http]\nlisten = []\n",
-                                 "[http]\nqueue_clients = \"\"\"\nall\"\"\"\n", "no TOML"}) {
-    EXPECT_EQ(WithoutRemovedKeys(kept), kept);
   }
 }
 

@@ -1,5 +1,4 @@
-// Changes the text of a restored configuration for a machine at another address, or for this release. Comments and
-// all other keys stay.
+// Changes the text of a restored configuration for a machine at another address. Comments and all other keys stay.
 #pragma once
 
 #include <functional>
@@ -23,11 +22,7 @@ struct RelocatedConfig {
 };
 
 // Sets `cluster.listen` and `cluster.addresses`, clears `cluster.zone`, and moves each listen address that was the old
-// machine's to the new one. Errors: kInvalid (the text is no TOML, or `cluster` is an inline table).
+// machine's to the new one. Errors: kInvalid (the text is no TOML, or `cluster` is no table).
 base::Result<RelocatedConfig> RelocateConfig(std::string_view text, const NewPlace& place);
-
-// Turns the line of each of kRemovedKeys into a comment. A key stays if it is not alone on one line, or if the text is
-// not plain TOML. Loading the configuration then names its line.
-std::string WithoutRemovedKeys(std::string text);
 
 }  // namespace node
