@@ -60,7 +60,7 @@ posthorn_module(search SUBFOLDERS documents DEPS posthorn_filter_decoder posthor
 posthorn_module(mailboxes SUBFOLDERS emails read search DEPS posthorn_gateway posthorn_search posthorn_filter posthorn_imap_proto)
 posthorn_module(collections DEPS posthorn_mailboxes posthorn_vobject)
 posthorn_module(deliver/tls_policy COLD DEPS posthorn_net_http posthorn_mail Boost::json)
-posthorn_module(deliver/quarantine COLD DEPS posthorn_queue posthorn_store posthorn_mail OpenSSL::Crypto)
+posthorn_module(deliver/quarantine COLD DEPS posthorn_queue posthorn_store posthorn_mail posthorn_vobject OpenSSL::Crypto)
 posthorn_module(smtp/intake DEPS posthorn_gateway posthorn_smtp_proto posthorn_net posthorn_filter)
 posthorn_module(accounts COLD SUBFOLDERS archive domain identity import lifecycle login rights HOT_FILES archive/shards.cc live_addresses.cc outbox.cc policy.cc DEPS posthorn_collections posthorn_auth posthorn_routing posthorn_directory posthorn_oidc PkgConfig::YAML)
 posthorn_module(smtp/submission DEPS posthorn_accounts posthorn_smtp_intake posthorn_routing posthorn_deliver_quarantine)

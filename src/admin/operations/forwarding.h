@@ -65,7 +65,7 @@ struct VacationSet : OfAccount {
   std::string subject = OptionalText(Secret({"subject", "Its subject (default: that of the mail)", "--subject TEXT"}));
   std::string first_day = OptionalText({"first_day", "The first day of the absence: 2027-01-31", "--first-day DATE"});
   std::string last_day = OptionalText({"last_day", "Its last day", "--last-day DATE"});
-  std::string zone = OptionalText({"zone", "The time zone of these days: +0100 (default: the node's)", "--zone ZONE"});
+  std::string zone = OptionalText({"zone", "The time zone of these days: +0100 (default: the site's)", "--zone ZONE"});
   std::string html = OptionalText(Secret({"html", "The reply as HTML, which is sent beside the text"}), 16'000);
   std::string starts = OptionalText({"starts", "In place of the first day: 2027-01-31T12:00:00Z"});
   std::string ends = OptionalText({"ends", "In place of the last day"});

@@ -31,7 +31,7 @@ constexpr base::WallTime kNoEnd{};
 }  // namespace
 
 Digests::Digests(World world, DigestRules rules)
-    : world_(std::move(world)), rules_(rules), background_(world_.executor, "held mail") {}
+    : world_(std::move(world)), rules_(std::move(rules)), background_(world_.executor, "held mail") {}
 
 void Digests::SetRules(const DigestRules& rules) {
   if (rules != rules_) served_.clear();
@@ -58,7 +58,7 @@ async::Task<void> Digests::Watch() {
 async::Task<base::Result<>> Digests::Run() {
   const base::WallTime now = world_.clock->WallNow();
   if (!rules_.at || now < base::kEarliestNow) co_return base::Result<>();
-  const base::WallTime due = LatestTimeOfDay(now, *rules_.at);
+  const base::WallTime due = LatestTimeOfDay(now, *rules_.at, rules_.time_zone);
   std::vector<replog::PartitionId> partitions = world_.queue->SitePartitions();
   if (world_.node_queues) std::ranges::copy(world_.node_queues(), std::back_inserter(partitions));
   for (const replog::PartitionId partition : partitions) {
@@ -162,7 +162,7 @@ async::Task<base::Result<>> Digests::Tell(User user, std::vector<Place> places) 
 
 async::Task<base::Result<>> Digests::Send(User user, std::span<const Place> places) {
   const base::WallTime now = world_.clock->WallNow();
-  Digest digest{.account = user.second, .id = base::RandomHex(8), .now = now, .zone = ZoneAt(now)};
+  Digest digest{.account = user.second, .id = base::RandomHex(8), .now = now, .zone = ZoneAt(now, rules_.time_zone)};
   std::vector<queue::NamedInDigest> named;
   for (const Place& place : places) {
     std::optional<queue::QueuedMail> mail = world_.queue->Show(place.mail);

@@ -26,6 +26,7 @@ namespace deliver::held {
 struct DigestRules {
   std::optional<std::chrono::minutes> at{};  // Time of day; nothing: none are sent.
   std::chrono::days keep{0};                 // 0: for ever.
+  std::string time_zone{};                   // As in time_of_day.h.
   friend bool operator==(const DigestRules&, const DigestRules&) = default;
 };
 

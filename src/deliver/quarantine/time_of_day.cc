@@ -1,19 +1,26 @@
 #include "deliver/quarantine/time_of_day.h"
 
 #include <ctime>
+#include <memory>
 
-#include "base/check.h"
 #include "base/clock.h"
 #include "mail/ascii.h"
+#include "vobject/time/zone.h"
 
 namespace deliver::held {
 namespace {
 
-std::tm LocalTime(base::WallTime time) {
-  const std::time_t seconds = base::SecondsOf(time);
-  std::tm parts{};
-  CHECK(::localtime_r(&seconds, &parts) != nullptr);  // Only the year 2^31 has none.
-  return parts;
+class MachineOffsets final : public vobject::Zone::Offsets {
+ public:
+  std::chrono::seconds At(vobject::Time time) const override {
+    const std::time_t seconds = time.time_since_epoch().count();
+    std::tm parts{};
+    return std::chrono::seconds(::localtime_r(&seconds, &parts) == nullptr ? 0 : parts.tm_gmtoff);
+  }
+};
+
+vobject::Zone ZoneOfSite(std::string_view time_zone) {
+  return vobject::Zone::Named(time_zone).value_or(vobject::Zone(std::make_shared<MachineOffsets>()));
 }
 
 }  // namespace
@@ -29,26 +36,16 @@ std::optional<std::chrono::minutes> ParseTimeOfDay(std::string_view text) {
   return std::chrono::minutes(hour * 60 + minute);
 }
 
-base::WallTime LatestTimeOfDay(base::WallTime now, std::chrono::minutes time_of_day) {
-  const std::tm today = LocalTime(now);
-  base::WallTime latest;
-  for (int days_ago = 0; days_ago < 2; ++days_ago) {
-    // mktime puts days before the first of a month into the month before.
-    std::tm parts{};
-    parts.tm_year = today.tm_year;
-    parts.tm_mon = today.tm_mon;
-    parts.tm_mday = today.tm_mday - days_ago;
-    parts.tm_hour = static_cast<int>(time_of_day.count() / 60);
-    parts.tm_min = static_cast<int>(time_of_day.count() % 60);
-    parts.tm_isdst = -1;
-    latest = base::WallTime(std::chrono::seconds(::mktime(&parts)));
-    if (latest <= now) break;
-  }
-  return latest;
+base::WallTime LatestTimeOfDay(base::WallTime now, std::chrono::minutes time_of_day, std::string_view time_zone) {
+  const vobject::Zone zone = ZoneOfSite(time_zone);
+  const auto today = std::chrono::floor<std::chrono::days>(zone.ToLocal(std::chrono::floor<std::chrono::seconds>(now)));
+  const base::WallTime todays = zone.ToUtc(today + time_of_day);
+  return todays <= now ? todays : base::WallTime(zone.ToUtc(today - std::chrono::days(1) + time_of_day));
 }
 
-std::chrono::minutes ZoneAt(base::WallTime time) {
-  return std::chrono::minutes(LocalTime(time).tm_gmtoff / 60);
+std::chrono::minutes ZoneAt(base::WallTime time, std::string_view time_zone) {
+  const std::chrono::seconds offset = ZoneOfSite(time_zone).OffsetAt(std::chrono::floor<std::chrono::seconds>(time));
+  return std::chrono::duration_cast<std::chrono::minutes>(offset);
 }
 
 }  // namespace deliver::held

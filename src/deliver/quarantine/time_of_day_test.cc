@@ -28,9 +28,9 @@ class TimeOfDay : public testing::Test {
     }
     ::tzset();
   }
-  static std::string Latest(const std::string& now, minutes at) {
-    const base::WallTime latest = LatestTimeOfDay(mail::ParseDate(now)->time, at);
-    return mail::FormatDate(latest, ZoneAt(latest));
+  static std::string Latest(const std::string& now, minutes at, std::string_view zone = {}) {
+    const base::WallTime latest = LatestTimeOfDay(mail::ParseDate(now)->time, at, zone);
+    return mail::FormatDate(latest, ZoneAt(latest, zone));
   }
 
  private:
@@ -53,6 +53,12 @@ TEST_F(TimeOfDay, FollowsSummerTime) {
   EXPECT_EQ(Latest("Sun, 28 Mar 2027 12:00:00 +0200", at), "Sun, 28 Mar 2027 07:00:00 +0200");
   // 02:30 is skipped on that day.
   EXPECT_EQ(Latest("Sun, 28 Mar 2027 12:00:00 +0200", minutes(150)), "Sun, 28 Mar 2027 03:30:00 +0200");
+}
+
+TEST_F(TimeOfDay, IsThatOfTheSitesZoneWhateverTheMachineHas) {
+  const minutes at(7 * 60);
+  EXPECT_EQ(Latest("Thu, 24 Dec 2026 12:00:00 +0100", at, "America/New_York"), "Wed, 23 Dec 2026 07:00:00 -0500");
+  EXPECT_EQ(Latest("Thu, 24 Jun 2027 14:00:00 +0200", at, "America/New_York"), "Thu, 24 Jun 2027 07:00:00 -0400");
 }
 
 TEST_F(TimeOfDay, IsReadStrictly) {

@@ -102,17 +102,24 @@ TEST(DeliveryStatus, RevealsNeitherMembersNorFolders) {
       "x@b.test": {"smtpReply": "451 4.4.1 no answer", "delivered": "queued", "displayed": "unknown"}})"));
 }
 
+TEST(Vacation, DaysWithoutAZoneAreThoseOfTheSite) {
+  json::object settings{{"enabled", true}, {"text", "t"}, {"first_day", "2027-03-01"}};
+  EXPECT_EQ(VacationOf(settings, "Asia/Tokyo").at("fromDate"), "2027-02-28T15:00:00Z");
+  ASSERT_TRUE(PatchVacation({{"toDate", "2027-03-08T16:00:00Z"}}, "Asia/Tokyo", &settings));
+  EXPECT_EQ(settings.at("last_day"), "2027-03-09");
+}
+
 TEST(Vacation, WholeDaysBecomeTimesAndStayDaysUntilATimeChanges) {
   json::object settings{
       {"enabled", true}, {"text", "t"}, {"first_day", "2027-03-01"}, {"last_day", "2027-03-02"}, {"zone", "-0130"}};
-  EXPECT_EQ(VacationOf(settings).at("fromDate"), "2027-03-01T01:30:00Z");
-  EXPECT_EQ(VacationOf(settings).at("toDate"), "2027-03-03T01:30:00Z");
-  ASSERT_TRUE(PatchVacation({{"subject", "s"}}, &settings));
+  EXPECT_EQ(VacationOf(settings, "Asia/Tokyo").at("fromDate"), "2027-03-01T01:30:00Z");
+  EXPECT_EQ(VacationOf(settings, "Asia/Tokyo").at("toDate"), "2027-03-03T01:30:00Z");
+  ASSERT_TRUE(PatchVacation({{"subject", "s"}}, "Asia/Tokyo", &settings));
   EXPECT_FALSE(settings.contains("starts"));
-  ASSERT_TRUE(PatchVacation({{"toDate", "2027-03-09T01:00:00Z"}}, &settings));
+  ASSERT_TRUE(PatchVacation({{"toDate", "2027-03-09T01:00:00Z"}}, "Asia/Tokyo", &settings));
   EXPECT_EQ(settings.at("last_day"), "2027-03-08");
-  EXPECT_EQ(VacationOf(settings).at("toDate"), "2027-03-09T01:00:00Z");
-  EXPECT_FALSE(PatchVacation({{"toDate", "2027-02-01T00:00:00Z"}}, &settings));
+  EXPECT_EQ(VacationOf(settings, "Asia/Tokyo").at("toDate"), "2027-03-09T01:00:00Z");
+  EXPECT_FALSE(PatchVacation({{"toDate", "2027-02-01T00:00:00Z"}}, "Asia/Tokyo", &settings));
 }
 
 }  // namespace

@@ -1,12 +1,12 @@
 #include "jmap/submission/vacation.h"
 
 #include <array>
-#include <ctime>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/text.h"
+#include "deliver/quarantine/time_of_day.h"
 #include "jmap/api/collection.h"
 #include "jmap/api/state_history.h"
 #include "jmap/proto/patch.h"
@@ -35,30 +35,29 @@ std::string VacationSetting(const json::object& settings, std::string_view name)
   return ObjectReader(&settings).String(name).value_or("");
 }
 
-// How far the zone of the settings, or else that of the node, is east of UTC at about this time.
-std::chrono::seconds VacationOffset(const json::object& settings, sys_seconds time) {
+// How far the zone of the settings, or else that of the site, is east of UTC at about this time.
+std::chrono::seconds VacationOffset(const json::object& settings, sys_seconds time, std::string_view time_zone) {
   const std::string zone = VacationSetting(settings, "zone");
-  if (zone.empty()) {
-    const std::time_t seconds = time.time_since_epoch().count();
-    std::tm local{};
-    return std::chrono::seconds(::localtime_r(&seconds, &local) == nullptr ? 0 : local.tm_gmtoff);
-  }
+  if (zone.empty()) return deliver::held::ZoneAt(time, time_zone);
   const int digits = base::ParseNumber<int>(std::string_view(zone).substr(1)).value_or(0);
   return std::chrono::minutes((digits / 100 * 60) + (digits % 100)) * (zone.front() == '-' ? -1 : 1);
 }
 
 // The console gives whole days, and an exact time takes their place.
-json::value VacationDate(const json::object& settings, std::string_view exact, std::string_view day, int days_later) {
+json::value VacationDate(const json::object& settings, std::string_view exact, std::string_view day, int days_later,
+                         std::string_view time_zone) {
   if (const auto time = ParseUtcDate(VacationSetting(settings, exact))) return json::value(FormatUtcDate(*time));
   const std::optional<sys_seconds> midnight = ParseUtcDate(VacationSetting(settings, day) + "T00:00:00Z");
   if (!midnight) return nullptr;
   const sys_seconds local = *midnight + std::chrono::days(days_later);
-  return json::value(FormatUtcDate(local - VacationOffset(settings, local)));
+  return json::value(FormatUtcDate(local - VacationOffset(settings, local, time_zone)));
 }
 
-void SetVacationDates(std::optional<sys_seconds> from, std::optional<sys_seconds> to, json::object* settings) {
-  const auto day_of = [settings](sys_seconds time) {
-    return FormatUtcDate(time + VacationOffset(*settings, time)).substr(0, std::string_view("2027-01-31").size());
+void SetVacationDates(std::optional<sys_seconds> from, std::optional<sys_seconds> to, std::string_view time_zone,
+                      json::object* settings) {
+  const auto day_of = [settings, time_zone](sys_seconds time) {
+    return FormatUtcDate(time + VacationOffset(*settings, time, time_zone))
+        .substr(0, std::string_view("2027-01-31").size());
   };
   (*settings)["starts"] = from ? FormatUtcDate(*from) : "";
   (*settings)["ends"] = to ? FormatUtcDate(*to) : "";
@@ -69,18 +68,21 @@ void SetVacationDates(std::optional<sys_seconds> from, std::optional<sys_seconds
 Task<Outcome<std::vector<json::object>>> ReadVacation(VacationSettings settings, Context* context,
                                                       const Account* /*account*/) {
   ASSIGN_OR_CO_RETURN(const json::object stored, co_await settings.read(context->user().account));
-  co_return std::vector{VacationOf(stored)};
+  const std::string time_zone = co_await settings.time_zone();
+  co_return std::vector{VacationOf(stored, time_zone)};
 }
 
 // `expected` is the object that "ifInState" has named, or null. Returns what has changed beyond the patch.
 Task<Outcome<json::object>> UpdateVacation(const VacationSettings* settings, Context* context,
                                            const json::object* patch, const json::object* expected) {
+  const std::string time_zone = co_await settings->time_zone();
   Outcome<> patched;
   json::object asked;
   const auto edit = [&](json::object* stored) -> base::Result<> {
-    const json::object before = VacationOf(*stored);
+    const json::object before = VacationOf(*stored, time_zone);
     asked = ApplyPatches(before, *patch).value_or(before);
-    patched = expected != nullptr && before != *expected ? Failure("stateMismatch") : PatchVacation(*patch, stored);
+    patched = expected != nullptr && before != *expected ? Failure("stateMismatch")
+                                                         : PatchVacation(*patch, time_zone, stored);
     if (patched) return {};
     return base::Error(base::Errc::kInvalid, "the patch is refused");
   };
@@ -92,7 +94,7 @@ Task<Outcome<json::object>> UpdateVacation(const VacationSettings* settings, Con
     co_return Failure("tooLarge", changed.error().message());
   CO_RETURN_IF_ERROR(changed);
   ASSIGN_OR_CO_RETURN(const json::object stored, co_await settings->read(context->user().account));
-  json::object differences = VacationOf(stored);
+  json::object differences = VacationOf(stored, time_zone);
   for (const std::string_view name : kVacationProperties) {
     if (differences[name] == asked[name]) differences.erase(name);
   }
@@ -125,11 +127,11 @@ std::optional<json::object> DescribeVacation(const Context& /*context*/, const A
 
 }  // namespace
 
-json::object VacationOf(const json::object& settings) {
+json::object VacationOf(const json::object& settings, std::string_view time_zone) {
   json::object vacation{{"id", kVacationId},
                         {"isEnabled", ObjectReader(&settings).Bool("enabled").value_or(false)},
-                        {"fromDate", VacationDate(settings, "starts", "first_day", 0)},
-                        {"toDate", VacationDate(settings, "ends", "last_day", 1)}};
+                        {"fromDate", VacationDate(settings, "starts", "first_day", 0, time_zone)},
+                        {"toDate", VacationDate(settings, "ends", "last_day", 1, time_zone)}};
   for (const auto& [property, setting] : kVacationTexts) {
     const std::string text = VacationSetting(settings, setting);
     vacation[property] = text.empty() ? json::value() : json::value(text);
@@ -137,8 +139,8 @@ json::object VacationOf(const json::object& settings) {
   return vacation;
 }
 
-Outcome<> PatchVacation(const json::object& patch, json::object* settings) {
-  const json::object before = VacationOf(*settings);
+Outcome<> PatchVacation(const json::object& patch, std::string_view time_zone, json::object* settings) {
+  const json::object before = VacationOf(*settings, time_zone);
   ASSIGN_OR_RETURN(const json::object after, ApplyPatches(before, patch));
   ObjectReader record(&after);
   if (record.String("id") != kVacationId) record.Reject("id", "cannot be changed");
@@ -153,7 +155,7 @@ Outcome<> PatchVacation(const json::object& patch, json::object* settings) {
   changed["enabled"] = is_enabled;
   if (is_enabled && changed["text"] == "" && changed["html"] == "") changed["text"] = kDefaultVacationText;
   ObjectReader old(&before);
-  if (from != old.UtcDate("fromDate") || to != old.UtcDate("toDate")) SetVacationDates(from, to, &changed);
+  if (from != old.UtcDate("fromDate") || to != old.UtcDate("toDate")) SetVacationDates(from, to, time_zone, &changed);
   *settings = std::move(changed);
   return {};
 }

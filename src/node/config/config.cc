@@ -43,6 +43,7 @@
 #include "retention/folder_rules.h"
 #include "routing/networks.h"
 #include "store/quota.h"
+#include "vobject/time/zone.h"
 
 namespace node {
 namespace {
@@ -459,6 +460,9 @@ void CheckBackupKeys(const NodeConfig& config, Findings& findings) {
 }
 
 void CheckSiteKeys(NodeConfig& config, Findings& findings) {
+  if (!config.time_zone.empty() && !vobject::Zone::Named(config.time_zone)) {
+    findings.Add("time_zone", Bad("time_zone", "must be the name of a time zone, such as \"Europe/Berlin\""));
+  }
   findings.Add("public.hostname", CanonicalizeHostname("public.hostname", config.public_hostname));
   findings.AddWithKey("public.ports", CheckPublicPorts(config.public_ports));
   findings.AddWithKey("mta_sts.mx", CanonicalizeStsMx(&config.mta_sts_mx));

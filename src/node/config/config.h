@@ -48,7 +48,8 @@ inline constexpr std::size_t kSessionThreadsMax = 256;
 // Sizes are bytes, durations carry their type. The defaults are those of docs/reference/configuration.md.
 struct NodeConfig {
   bool dev = false;
-  std::string hostname;  // Empty: the machine's name.
+  std::string hostname;   // Empty: the machine's name.
+  std::string time_zone;  // Empty: the machine's.
   std::string data_folder = "/var/lib/posthorn";
   std::string control_socket;       // Empty: control.sock in data_folder.
   std::string spool_folder;         // Empty: by data_folder; see SpoolFolder().

@@ -119,6 +119,7 @@ TEST(Config, SaysWhatIsWrongWithABadFile) {
            Row{"[mail]\nrecipients_max = 1001", "mail.recipients_max: must be at most 1000"},
            Row{"[mail]\nhops_max = 0", "mail.hops_max: must be at least 1"},
            Row{"[cluster]\nmove_rate = 100", "cluster.move_rate: must be 0 or at least 64KiB"},
+           Row{"time_zone = \"Berlin\"", "time_zone: must be the name of a time zone"},
            Row{"[filter]\ndigest = \"7 am\"", "filter.digest: must be a time of day, as \"07:00\", or \"off\""},
            Row{"[filter]\ndigest = \"off\"\nheld_days = 30", "filter.held_days: needs filter.digest"},
            Row{"[limits]\nconnections = 0", "limits.connections: must be 1 to 1000000"},

@@ -18,7 +18,8 @@ deliver::held::DigestMetrics AddDigestMetrics(base::MetricsRegistry* registry) {
 
 deliver::held::DigestRules DigestRulesOf(const NodeConfig& config) {
   return {.at = deliver::held::ParseTimeOfDay(config.filter_digest),
-          .keep = std::chrono::days(config.filter_held_days)};
+          .keep = std::chrono::days(config.filter_held_days),
+          .time_zone = config.time_zone};
 }
 
 deliver::held::WithdrawnRecipients WithdrawnRecipientsAt(const gateway::Client* mail) {

@@ -33,6 +33,10 @@ Task<Result<>> ChangeVacationAs(Node::Parts* parts, const jmap::Login* login, jm
                                                    std::move(edit));
 }
 
+Task<std::string> TimeZoneInForce(const Node::Parts* parts) {
+  co_return parts->config.time_zone;
+}
+
 Task<Result<>> GuardIdentityAs(Node::Parts* parts, store::AccountId id, std::string client_ip,
                                accounts::IdentityChange change) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->mail->FindAccount(id));
@@ -63,7 +67,11 @@ SendingService::SendingService(Node::Parts* parts, jmap::Api* api, gateway::DueW
   const auto read = [parts](store::AccountId account) {
     return admin::ReadVacationSettings({parts->mail.get(), account});
   };
-  jmap::AddVacationMethods(api, {.read = read, .change = std::bind_front(ChangeVacationAs, parts)});
+  const auto time_zone = [parts] {
+    return async::RunOn(parts->executor(), [parts] { return TimeZoneInForce(parts); });
+  };
+  jmap::AddVacationMethods(api,
+                           {.read = read, .change = std::bind_front(ChangeVacationAs, parts), .time_zone = time_zone});
 }
 
 jmap::SendingWorld SendingService::MakeWorld() {

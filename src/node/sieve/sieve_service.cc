@@ -104,6 +104,7 @@ sieve::SiteSettings SieveSettingsOf(const NodeConfig& config) {
           .suspect_at = static_cast<double>(config.filter_suspect_at),
           .redirects_max = config.sieve_redirects_max,
           .host = config.hostname,
+          .time_zone = config.time_zone,
           .version = Build().version};
 }
 

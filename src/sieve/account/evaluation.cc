@@ -87,7 +87,7 @@ Evaluation::Evaluation(Runner* runner, Job job)
               .recipient = job_.envelope->recipients[job_.recipient].address,
               .delimiter = runner->settings().delimiter,
               .now = job_.arrived,
-              .local_zone = deliver::held::ZoneAt(job_.arrived),
+              .local_zone = deliver::held::ZoneAt(job_.arrived, runner->settings().time_zone),
               .spam_percent = SpamPercent(job_.envelope->fields, job_.cls, runner->settings().suspect_at),
               .ignores_site_discard = job_.ignores_site_discard,
               .environment = EnvironmentOf(runner->settings(), job_),

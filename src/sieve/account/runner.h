@@ -36,6 +36,7 @@ struct SiteSettings {
   double suspect_at = 6;
   std::size_t redirects_max = kDefaultRedirectsMax;
   std::string host{};
+  std::string time_zone{};     // Of dates that name none. Empty: the machine's.
   std::string_view version{};  // Of the program.
   friend bool operator==(const SiteSettings&, const SiteSettings&) = default;
 };

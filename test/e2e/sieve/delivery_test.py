@@ -77,6 +77,17 @@ class Filing(SieveCase):
         self.settle()
         self.assertEqual(self.subjects(), ["three"])
 
+    def test_dates_are_in_the_time_zone_of_the_site(self):
+        self.start(top='time_zone = "Asia/Tokyo"')
+        self.put('require "date"; if currentdate "zone" "+0545" { fileinto :create "Nepal"; }')
+        self.send("before")
+        self.settle()
+        self.node.change_config("Asia/Tokyo", "Asia/Kathmandu")
+        self.node.run("reload")
+        self.send("after")
+        self.settle()
+        self.assertEqual((self.subjects(), self.subjects("Nepal")), (["before"], ["after"]))
+
     def test_a_failure_keeps_the_mail_and_tells_the_owner_once(self):
         self.start()
         self.put('if header :is "subject" "a" { fileinto "Gone"; } elsif header :is "subject" "b" { discard; include "none"; }\n'

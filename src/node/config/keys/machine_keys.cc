@@ -11,6 +11,10 @@ std::vector<ConfigKey> StorageKeys() {
        "about DNS, certificates, listeners and the backups' place."},
       {"hostname", &C::hostname,
        "The node's name in SMTP greetings and Received fields (Postfix: `myhostname`). Empty: the machine's name."},
+      {"time_zone", &C::time_zone,
+       "The site's time zone, such as `Europe/Berlin`. It applies to `filter.digest`, to dates in Sieve scripts, and to "
+       "the days of out-of-office replies that name no zone. Empty: each machine's own.",
+       kReload},
       {"data_folder", &C::data_folder,
        "Directory for everything the node writes: volume, index, epochs, self-signed certificate and control socket."},
       {"control_socket", &C::control_socket,

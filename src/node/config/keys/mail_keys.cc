@@ -202,7 +202,7 @@ std::vector<ConfigKey> FilterListKeys() {
        "free mail providers and brands, and names trusted ARC sealers.",
        kReload, kFile},
       {"filter.digest", &C::filter_digest,
-       "Local time of day at which users get a digest of their newly quarantined mail, or `off`.", kReload},
+       "Time of day, in `time_zone`, at which users get a digest of their newly quarantined mail, or `off`.", kReload},
       {"filter.held_days", &C::filter_held_days,
        "Number of days that quarantined and withdrawn mail is kept. Quarantined mail expires only after a digest has "
        "announced the date. 0: forever.",
