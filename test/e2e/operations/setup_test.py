@@ -1,17 +1,23 @@
 """`posthorn setup` and `posthorn dns` as an operator runs them: what is asked, what is written, and a node that takes and gives mail with it.
 
-The node has the ports and folders of a real one, so it runs in a network of its own, with a /var/lib and an /etc of its own, as a user without rights. The DNS is that of
-the tests, and port 25 of others a socket on loopback.
+The node has the ports and folders of a real one, so it runs in a network of its own, with a /var/lib, a /run and an /etc
+of its own, as a user without rights. The DNS is that of the tests, and port 25 of others a socket on loopback.
 """
 
+import contextlib
 import json
 import os
+import pathlib
+import pty
 import shutil
 import signal
 import socket
+import socketserver
 import subprocess
 import sys
 import tempfile
+import threading
+import tomllib
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
@@ -31,6 +37,8 @@ done
 printf 'postmaster: root\\nlists: "|/usr/lib/lists/post"\\n' >"$1/etc/aliases"
 install -d -o 65534 "$1/etc/posthorn"
 mount --bind "$1/etc" /etc
+mkdir -p "$1/run/clamav"
+mount --bind "$1/run" /run
 ip link set lo up
 echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start
 exec sleep infinity"""
@@ -44,6 +52,9 @@ client = imaplib.IMAP4_SSL("127.0.0.1", 993, ssl_context=context)
 client.login("{ADDRESS}", "seven green kettles")
 print(client.select("INBOX")[1][0].decode())
 """
+CLAMD = "/run/clamav/clamd.ctl"
+WEB_SERVER = "import socket, sys; server = socket.create_server(('127.0.0.1', int(sys.argv[1]))); print(flush=True); sys.stdin.read()"
+WEBMAIL = "import ssl, urllib.request; print(urllib.request.urlopen('https://127.0.0.1/mail/', context=ssl._create_unverified_context()).status)"
 # At port 53 of the machine, until its input ends.
 DNS = """import sys
 sys.path.insert(0, sys.argv[1])
@@ -63,6 +74,14 @@ def run(config, *arguments, stdin="", check=True):
     if check and done.returncode != 0:
         raise AssertionError(f"{arguments}: {done.returncode}\n{done.stdout}{done.stderr}")
     return done
+
+
+class Pong(socketserver.BaseRequestHandler):
+    """Answers as ClamAV's daemon answers a ping."""
+
+    def handle(self) -> None:
+        self.request.recv(100)
+        self.request.sendall(b"PONG\0")
 
 
 class Folder(unittest.TestCase):
@@ -154,6 +173,16 @@ class SetupTest(Folder):
         done.stderr = " ".join(done.stderr.split())  # Without the line ends of 80 columns.
         return done
 
+    def change(self, *options: str) -> subprocess.CompletedProcess[str]:
+        return self.inside(POSTHORN, "--config", self.config, "setup", *options)
+
+    def start_clamd(self) -> None:
+        with contextlib.chdir(os.path.join(self.folder, "run/clamav")):  # The whole path may be too long for a socket.
+            server = self.enterContext(socketserver.UnixStreamServer("clamd.ctl", Pong))
+            os.chmod("clamd.ctl", 0o666)
+        threading.Thread(target=server.serve_forever, args=(0.05,)).start()
+        self.addCleanup(server.shutdown)
+
     def test_from_nothing_to_mail_in_and_out(self):
         first = self.set_up(stdin="not a name\n\n256MiB\n\n\n")
         self.assertEqual(first.returncode, 75, first.stdout + first.stderr)
@@ -177,6 +206,7 @@ class SetupTest(Folder):
                 self.assertEqual(self.read(), written)
                 self.assertEqual(self.set_up().returncode, 0, "nothing is left to do, and nothing is asked")
                 self.check_an_interrupted_setup_is_finished()
+                self.assertEqual(self.inside(sys.executable, "-c", WEBMAIL).stdout, "200\n")
 
                 def arrived():
                     return self.inside(sys.executable, "-c", MAIL).stdout.strip()
@@ -214,7 +244,7 @@ class SetupTest(Folder):
             self.assertIn(said, asked.stdout)
         self.assertRegex(self.read(), r'(?s)dns_lists = .*"zen\.spamhaus\.org=.*"list\.dnswl\.org=.*dns_domain_lists = .*"dbl\.spamhaus\.org=')
         self.assertEqual(self.set_up("--no-start", "--dns-lists", "none").returncode, 0)
-        self.assertNotIn("dns_lists", self.read())
+        self.assertEqual(tomllib.loads(self.read())["filter"], {"dns_lists": [], "dns_domain_lists": []})
 
     def test_offers_backups_tests_the_target_and_has_the_key_saved(self):
         target = os.path.join(self.folder, "backups")
@@ -223,18 +253,19 @@ class SetupTest(Folder):
         key = self.read("backup.key").splitlines()[1]
         self.assertRegex(asked.stdout, f"(?s)is not a backup.*The target for backups works.*{key}.*then answer yes")
         written = self.read()
-        self.assertIn(f'target = "{target}"\nkey_file = "{self.folder}/backup.key"\nschedule = "01:15"\n', written)
+        keys = {"target": target, "key_file": f"{self.folder}/backup.key", "schedule": "01:15", "keep_daily": 7, "keep_weekly": 4, "keep_monthly": 12}
+        self.assertEqual(tomllib.loads(written)["backup"], keys)
         self.assertEqual(os.listdir(target), [])
 
         def change(*options):
-            return self.inside(POSTHORN, "--config", self.config, "setup", "--no-start", *options)
+            return self.change("--no-start", *options)
 
         self.assertEqual((change("--backup-target", "/proc/backups").returncode, self.read()), (1, written))
         unattended = change("--backup-target", target + "2")
         self.assertEqual(self.read(), written.replace(target, target + "2"), unattended.stderr)
         self.assertNotIn(key, unattended.stdout + unattended.stderr)
         self.assertEqual(change("--backup-target", "none").returncode, 0)
-        self.assertNotIn("[backup]", self.read())
+        self.assertEqual(tomllib.loads(self.read())["backup"], keys | {"target": "", "schedule": ""})
         self.assertIn(key, self.read("backup.key"))
 
     def test_turns_acme_on_only_with_the_agreement_and_with_free_ports(self):
@@ -242,15 +273,15 @@ class SetupTest(Folder):
         self.assertIn("`posthorn setup --acme`", " ".join(self.set_up("--no-start", "--password-stdin", "--volume-size", "256MiB").stdout.split()))
         before = self.read()
         self.assertIn("add --agree-to-terms", self.set_up(*acme, stdin="\n").stderr)
-        web_server = "import socket, sys; server = socket.create_server(('127.0.0.1', 80)); print(flush=True); sys.stdin.read()"
-        with subprocess.Popen(self.enter(sys.executable, "-c", web_server), stdin=subprocess.PIPE, stdout=subprocess.PIPE) as other:
+        with subprocess.Popen(self.enter(sys.executable, "-c", WEB_SERVER, "80"), stdin=subprocess.PIPE, stdout=subprocess.PIPE) as other:
             other.stdout.readline()
             self.assertIn("another program listens on port 80", self.set_up(*acme, "--agree-to-terms").stderr)
         self.assertEqual(self.read(), before)
         agreed = self.set_up(*acme, stdin="yes\n")
         self.assertEqual(agreed.returncode, 0, agreed.stderr)
         written = self.read()
-        self.assertRegex(written.removeprefix(before), r'(?s)^\n\[public\].*"0.0.0.0:80".*directory = "https://ca.test:14000/dir"\nagree_to_terms = true\n$')
+        self.assertEqual(tomllib.loads(written)["acme"], {"directory": "https://ca.test:14000/dir", "agree_to_terms": True})
+        self.assertIn("0.0.0.0:80", tomllib.loads(written)["public"]["listen"])
         self.assertEqual(self.set_up("--no-start", "--hostname", "mail.example.test").returncode, 0, "setup still knows its own file")
         self.assertEqual(self.read(), written.replace("mx.example.test", "mail.example.test"))
 
@@ -290,9 +321,69 @@ class SetupTest(Folder):
         done = self.set_up("--no-start")
         self.assertEqual((done.returncode, self.read()), (0, own), done.stderr)
         self.assertIn("is left unchanged", done.stdout)
-        refused = self.set_up("--no-start", "--hostname", "other.example.test", "--smarthost", "relay.test")
-        self.assertEqual((refused.returncode, self.read()), (1, own))
-        self.assertRegex(refused.stderr, r'hostname = "other.example.test" \[deliver\] .* routes = \["\* smtp:relay.test:587"\]$')
+        changed = self.set_up("--no-start", "--hostname", "other.example.test", "--smarthost", "relay.test")
+        self.assertIn('  hostname = "other.example.test"\n  deliver.routes = ["* smtp:relay.test:587"]\n', changed.stdout, changed.stderr)
+        self.assertTrue(self.read().startswith(own.replace("mx.", "other.")))
+
+    def test_a_terminal_is_asked_for_clamav_the_time_zone_and_colleagues(self) -> None:
+        self.start_clamd()
+        ours, theirs = pty.openpty()
+        self.addCleanup(os.close, ours)
+        self.addCleanup(os.close, theirs)
+        os.write(ours, f"\n256MiB\n\n\n\n\nTokyo\nAsia/Tokyo\n\n{self.folder}/backups\n\nyes\n".encode())
+        command = self.enter(POSTHORN, "--config", self.config, "setup", ADDRESS, "--no-start")
+        said = subprocess.run(command, stdin=theirs, capture_output=True, text=True, check=True, timeout=120).stdout
+        self.assertIn('there is no time zone "Tokyo"', said)
+        keys = tomllib.loads(self.read())
+        self.assertEqual((keys["filter"]["clamd"], keys["time_zone"], keys["console"]["suggest_colleagues"]), (CLAMD, "Asia/Tokyo", True))
+        self.assertEqual(keys["backup"]["schedule"], "18:30", "03:30 in Tokyo")
+
+    def test_https_is_opened_unless_it_is_refused_or_taken(self) -> None:
+        own = '[mail]\ndomains = ["example.test"]\n[imap]\nlisten_tls = ["127.0.0.1:993"]\n'
+
+        def opened(*options: str) -> list[str] | None:
+            done = self.change("--no-start", *options)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            return tomllib.loads(self.read()).get("public", {}).get("listen_tls")
+
+        self.write(own)
+        self.assertIsNone(opened("--time-zone", "UTC"), "a change of one key opens no port")
+        with subprocess.Popen(self.enter(sys.executable, "-c", WEB_SERVER, "443"), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as other:
+            assert other.stdout
+            other.stdout.readline()
+            self.assertIsNone(opened(ADDRESS))
+            self.assertIn("another program listens on port 443", self.change("--https", "yes").stderr)
+        self.assertEqual(opened(ADDRESS), ["127.0.0.1:443"])
+        self.write(own)
+        self.assertEqual((opened(ADDRESS, "--https", "no"), opened(ADDRESS), opened("--https", "yes")), ([], [], ["127.0.0.1:443"]))
+
+    def test_one_option_changes_a_running_site_and_keeps_its_file(self) -> None:
+        """The postmaster is no account, and does not become one."""
+        own = ('\ufeff# Für uns.\r\nhostname = "mx.example.test"\r\nvolume.size = "64MiB"\r\n'
+               'mail = {domains = ["example.test"], postmaster = "it@example.test"}\r\nsmtp.listen = ["127.0.0.1:25"]\r\n'
+               '[filter]\r\ndns_lists = [\r\n  "bl.test 3" # Ours.\r\n]')
+        real = pathlib.Path(self.folder, "real.toml")
+        real.write_bytes(own.encode())
+        os.chown(real, NOBODY, NOBODY)
+        real.chmod(0o640)
+        os.symlink(real, self.config)
+        with subprocess.Popen(self.enter(POSTHORN, "serve", "--config", self.config), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as node:
+            try:
+                add = (POSTHORN, "--config", self.config, "user", "add", ADDRESS, "--password-stdin")
+                wait_until(lambda: self.inside(*add, stdin="seven green kettles\n").returncode == 0, "the node")
+                self.assertIn("ClamAV does not answer", self.change("--clamav", CLAMD).stderr)
+                self.assertEqual(real.read_bytes().decode(), own)
+                self.start_clamd()
+                for options in (("--clamav", CLAMD), ("--dns-lists", "spamcop")):
+                    done = self.change(*options)
+                    self.assertEqual(done.returncode, 0, done.stderr)
+                    self.assertIn("The node has reloaded", done.stdout)
+                self.assertEqual(json.loads(self.inside(POSTHORN, "--config", self.config, "reload", "--json").stdout)["changed"], [])
+            finally:
+                node.send_signal(signal.SIGTERM)
+        expected = own.replace('3" # Ours.\r\n', '3", # Ours.\r\n  "bl.spamcop.net=127.0.0.2 2",\r\n')
+        self.assertRegex(real.read_bytes().decode().removeprefix(expected), f'^\r\n# ClamAV.*\r\nclamd = "{CLAMD}"\r\n$')
+        self.assertEqual((os.path.islink(self.config), real.stat().st_mode & 0o777), (True, 0o640))
 
     def test_addresses_are_taken_as_people_write_them(self):
         for typed, domain in (("Ada@Example.TEST", "example.test"), ("ada@b\u00fcro.test", "xn--bro-hoa.test"), ("<ada@example.test>", "example.test")):
@@ -303,7 +394,8 @@ class SetupTest(Folder):
         self.assertIn("write it as you@example.test", refused.stderr)
 
     def test_a_wrong_option_writes_nothing(self):
-        for options in (("--volume-size", "1000TiB"), ("--hostname", "mx"), ("--certificate", "/nonexistent")):
+        for options in (("--volume-size", "1000TiB"), ("--hostname", "mx"), ("--certificate", "/nonexistent"), ("--time-zone", "Mars"),
+                        ("--https", "perhaps"), ("--clamav", "yes")):
             done = self.set_up("--no-start", "--password-stdin", *options)
             self.assertEqual(done.returncode, 1, options)
             self.assertFalse(os.path.exists(self.config))

@@ -184,10 +184,12 @@ class FirstMinutesTest(unittest.TestCase):
             self.restore_a_backup()
 
     def answer_questions(self):
-        """At a terminal, as a newcomer does."""
-        with tempfile.TemporaryDirectory() as home, Terminal(self.machine.command("posthorn", "setup", "alice@example.test"), home) as terminal:
+        """At a terminal, as a newcomer does. With HTTPS, the check of the DNS would need a trusted certificate for MTA-STS."""
+        command = self.machine.command("posthorn", "setup", "alice@example.test", "--https", "no")
+        with tempfile.TemporaryDirectory() as home, Terminal(command, home) as terminal:
             for question, answer in ((r"Host name .* \[mx\.example\.test\]: ?$", ""), (r"Disk space .* \[.*iB\]: ?$", "512MiB"), (r"Certificate.* \[none\]: ?$", ""),
                                      (r"Smarthost.* \[none\]: ?$", ""), (r"DNSBLs whose.* \[none\]: ?$", ""),
+                                     (r"of ClamAV \[none\]: ?$", ""), (r"Time zone of the site \[.*\]: ?$", ""),
                                      (r"free/busy times\? \[yes\]: ?$", ""),
                                      (r"Target for backups \[none\]: ?$", "/srv/scheduled backups"), (r"Time of the daily backup.*: ?$", ""),
                                      (r"Have you saved the key\? \[no\]: ?$", "yes"),

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "app/cli/setup/clamav.h"
 #include "app/cli/setup/dns_lists.h"
 #include "app/cli/setup/hostname.h"
 #include "app/cli/setup/machine.h"
@@ -19,6 +20,7 @@
 #include "mail/text/typed_text.h"
 #include "node/addresses/routes.h"
 #include "node/config/config.h"
+#include "vobject/time/zone.h"
 
 namespace app {
 
@@ -49,15 +51,15 @@ Result<std::string> CheckSmarthost(const std::string& text) {
 }
 
 // Returns the size of the existing volume file, or 0.
-std::uint64_t VolumeThere() {
+std::uint64_t VolumeThere(const node::NodeConfig& config) {
   std::error_code error;
-  const std::uint64_t bytes = std::filesystem::file_size(node::NodeConfig().VolumePath(), error);
+  const std::uint64_t bytes = std::filesystem::file_size(config.VolumePath(), error);
   return error ? 0 : bytes;
 }
 
-Result<std::string> CheckVolumeSize(const std::string& text, std::uint64_t free_bytes) {
+Result<std::string> CheckVolumeSize(const std::string& text, const node::NodeConfig& config, std::uint64_t free_bytes) {
   ASSIGN_OR_RETURN(const std::uint64_t bytes, base::ParseSize(text));
-  const std::uint64_t there = VolumeThere();
+  const std::uint64_t there = VolumeThere(config);
   if (there != 0 && bytes != there) {
     return Error(Errc::kExists,
                  fmt::format("the volume is there already and has {}; `posthorn mffs grow` makes it larger",
@@ -65,19 +67,20 @@ Result<std::string> CheckVolumeSize(const std::string& text, std::uint64_t free_
   }
   if (there != 0 || (bytes >= kVolumeBytesMin && bytes < free_bytes)) return node::FormatBytes(bytes);
   return Error(Errc::kNoSpace, fmt::format("{} is not possible: a volume needs 64MiB or more, and {} has {} free",
-                                           Printable(text), node::NodeConfig().data_folder, ReadableBytes(free_bytes)));
+                                           Printable(text), config.data_folder, ReadableBytes(free_bytes)));
 }
 
-Result<> AskForVolume(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
-  const std::uint64_t free_bytes = FreeBytes(node::NodeConfig().data_folder);
+Result<> AskForVolume(const Questions& questions, const SetupOptions& given, const node::NodeConfig& config,
+                      SetupAnswers* answers) {
+  const std::uint64_t free_bytes = FreeBytes(config.data_folder);
   const std::uint64_t before = answers->volume_bytes;
-  std::uint64_t proposal = VolumeThere();
+  std::uint64_t proposal = VolumeThere(config);
   if (proposal == 0) proposal = before != 0 ? before : ProposeVolumeBytes(free_bytes);
   // A volume that has grown since is no reason to rewrite the configuration.
   if (before != 0) proposal = std::min(proposal, before);
   const auto check = [&](const std::string& text) {
     return before != 0 && text == node::FormatBytes(before) ? Result<std::string>(text)
-                                                            : CheckVolumeSize(text, free_bytes);
+                                                            : CheckVolumeSize(text, config, free_bytes);
   };
   ASSIGN_OR_RETURN(
       const std::string size,
@@ -90,7 +93,6 @@ Result<> AskForVolume(const Questions& questions, const SetupOptions& given, Set
 }
 
 Result<> AskForCertificate(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
-  if (!given.acme_directory.empty()) answers->acme_directory = given.acme_directory;
   if (!answers->acme_directory.empty() && answers->certificate.empty() && given.certificate.empty()) return {};
   const bool is_found = answers->certificate.empty() && HasHookedCertificate();
   ASSIGN_OR_RETURN(answers->certificate,
@@ -112,6 +114,7 @@ Result<> AskForCertificate(const Questions& questions, const SetupOptions& given
 
 // What goes to the smarthost's operator, if there is one.
 Result<> AskForLogin(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
+  const bool had_login = !answers->smarthost_user.empty();
   if (answers->smarthost.empty()) {
     answers->smarthost_user.clear();
   } else {
@@ -126,6 +129,8 @@ Result<> AskForLogin(const Questions& questions, const SetupOptions& given, Setu
     return {};
   }
   const std::string file = answers->smarthost_password_file;
+  // A configuration that was written by hand may have the password itself, or OAuth.
+  if (file.empty() && had_login && given.smarthost_password_file.empty()) return {};
   ASSIGN_OR_RETURN(answers->smarthost_password_file,
                    questions.Ask({.text = "File with the password at the smarthost",
                                   .proposal = file.empty() ? "/etc/posthorn/smarthost" : file,
@@ -135,10 +140,9 @@ Result<> AskForLogin(const Questions& questions, const SetupOptions& given, Setu
 }
 
 Result<> AskForSmarthost(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
-  std::string before = answers->smarthost;
-  if (before.starts_with("smtp:")) before.erase(0, std::string_view("smtp:").size());
+  // Only the login changes, also for a route that setup could not have written.
+  if (given.smarthost.empty() && !answers->smarthost.empty()) return AskForLogin(questions, given, answers);
   ASSIGN_OR_RETURN(answers->smarthost, questions.Ask({.text = "Smarthost (relay host) for outgoing mail",
-                                                      .proposal = before,
                                                       .given = given.smarthost,
                                                       .may_be_none = true,
                                                       .check = CheckSmarthost}));
@@ -156,16 +160,56 @@ Result<> AskForDnsLists(const Questions& questions, const SetupOptions& given, S
   return {};
 }
 
-// Yes suits a company, but would show a mail provider's customers to each other, so it is never assumed. Only a
-// terminal is asked, because the answers that a script pipes in are matched to the other questions by their order.
+// Whether one of the newer questions gets an answer. Only a terminal is asked, because the answers that a script pipes
+// in are matched to the other questions by their order.
+bool IsAnswered(const Questions& questions, const std::string& option) {
+  return !option.empty() || (questions.is_asking() && ::isatty(STDIN_FILENO) == 1);
+}
+
+Result<std::string> CheckTimeZoneName(const std::string& text) {
+  if (vobject::Zone::Named(text)) return text;
+  return Error(Errc::kInvalid, "there is no time zone \"" + Printable(text) + "\": write it as Europe/Berlin");
+}
+
+// Yes suits a company, but would show a mail provider's customers to each other, so it is never assumed.
 Result<> AskForColleagues(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
-  if (given.suggest_colleagues.empty() && ::isatty(STDIN_FILENO) != 1) return {};
   ASSIGN_OR_RETURN(const std::string word,
                    questions.Ask({.text = "May the users of a domain see each other's names and free/busy times?",
-                                  .proposal = answers->suggests_colleagues || questions.is_asking() ? "yes" : "no",
+                                  .proposal = "yes",
                                   .given = given.suggest_colleagues,
                                   .check = CheckYesOrNo}));
   answers->suggests_colleagues = word == "yes";
+  return {};
+}
+
+Result<> AskForSite(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
+  if (IsAnswered(questions, given.clamav)) {
+    ASSIGN_OR_RETURN(answers->clamav, AskForClamav(questions, given.clamav));
+  }
+  if (IsAnswered(questions, given.time_zone)) {
+    ASSIGN_OR_RETURN(answers->time_zone, questions.Ask({.text = "Time zone of the site",
+                                                        .proposal = CheckTimeZoneName(ProposeTimeZone()).value_or(""),
+                                                        .given = given.time_zone,
+                                                        .may_be_none = true,
+                                                        .check = CheckTimeZoneName}));
+  }
+  return IsAnswered(questions, given.suggest_colleagues) ? AskForColleagues(questions, given, answers) : Result<>();
+}
+
+// Nobody is asked: with `is_default` the port is opened unless the configuration has decided. A node does not start if
+// one of its ports is taken.
+Result<> ChooseHttps(const Questions& questions, const SetupOptions& given, bool is_default, SetupAnswers* answers) {
+  ASSIGN_OR_RETURN(const std::string word, given.https.empty() ? Result<std::string>("") : CheckYesOrNo(given.https));
+  if (word == "no") answers->opens_https = false;
+  const bool is_wanted =
+      word == "yes" || (!answers->opens_https.has_value() && (is_default || !given.acme_directory.empty()));
+  if (!is_wanted || answers->opens_https == true) return {};
+  if (!IsPortTaken(443)) {
+    answers->opens_https = true;
+    return {};
+  }
+  if (word == "yes") return Error(Errc::kExists, "another program listens on port 443");
+  questions.Tell("HTTPS stays closed, because another program listens on port 443.");
   return {};
 }
 
@@ -202,6 +246,7 @@ Result<std::string> CheckSetupAccount(const std::string& text) {
 Result<SetupAnswers> AskForAnswers(const Questions& questions, const SetupOptions& given, SetupAnswers before) {
   SetupAnswers answers = std::move(before);
   answers.has_ipv6 = HasIpv6();
+  if (!given.acme_directory.empty()) answers.acme_directory = given.acme_directory;
   const std::string domain(mail::DomainOf(answers.account));
   ASSIGN_OR_RETURN(answers.hostname,
                    questions.Ask({.text = "Host name of this server in the DNS",
@@ -209,13 +254,37 @@ Result<SetupAnswers> AskForAnswers(const Questions& questions, const SetupOption
                                   .given = given.hostname,
                                   .check = CheckHostname}));
   if (given.hostname.empty()) questions.Remark([&answers] { return DescribeHostname(answers.hostname); });
-  RETURN_IF_ERROR(AskForVolume(questions, given, &answers));
+  RETURN_IF_ERROR(AskForVolume(questions, given, node::NodeConfig(), &answers));
   RETURN_IF_ERROR(AskForCertificate(questions, given, &answers));
   RETURN_IF_ERROR(AskForSmarthost(questions, given, &answers));
   RETURN_IF_ERROR(AskForDnsLists(questions, given, &answers));
-  RETURN_IF_ERROR(AskForColleagues(questions, given, &answers));
-  ASSIGN_OR_RETURN(answers.backup,
-                   AskForBackups(questions, given.backup, answers.backup, given.default_backup_key_file));
+  RETURN_IF_ERROR(AskForSite(questions, given, &answers));
+  RETURN_IF_ERROR(ChooseHttps(questions, given, /*is_default=*/true, &answers));
+  ASSIGN_OR_RETURN(answers.backup, AskForBackups(questions, given.backup, answers.backup, given.default_backup_key_file,
+                                                 answers.time_zone));
+  return answers;
+}
+
+Result<SetupAnswers> ChangeAnswers(const Questions& questions, const SetupOptions& given,
+                                   const node::NodeConfig& config, SetupAnswers before, bool completes) {
+  SetupAnswers answers = std::move(before);
+  if (!given.acme_directory.empty()) answers.acme_directory = given.acme_directory;
+  if (!given.hostname.empty()) {
+    ASSIGN_OR_RETURN(answers.hostname, CheckHostname(given.hostname));
+  }
+  if (!given.volume_size.empty()) RETURN_IF_ERROR(AskForVolume(questions, given, config, &answers));
+  if (!given.certificate.empty() || !given.key.empty() || (completes && answers.certificate.empty()))
+    RETURN_IF_ERROR(AskForCertificate(questions, given, &answers));
+  if (!given.smarthost.empty() || !given.smarthost_user.empty() || !given.smarthost_password_file.empty())
+    RETURN_IF_ERROR(AskForSmarthost(questions, given, &answers));
+  if (!given.dns_lists.empty()) RETURN_IF_ERROR(AskForDnsLists(questions, given, &answers));
+  RETURN_IF_ERROR(AskForSite(questions, given, &answers));
+  // A node that does not serve mail clients on their standard port is a gateway or a trial, and may lack the right to
+  // port 443.
+  RETURN_IF_ERROR(ChooseHttps(questions, given, completes && !AddressesOfImap(config, 443).empty(), &answers));
+  if (given.backup == BackupAnswers()) return answers;
+  ASSIGN_OR_RETURN(answers.backup, AskForBackups(questions, given.backup, answers.backup, given.default_backup_key_file,
+                                                 answers.time_zone));
   return answers;
 }
 

@@ -19,10 +19,14 @@ struct SetupOptions {
   std::string smarthost_user;
   std::string smarthost_password_file;
   std::string dns_lists;
+  std::string clamav;
+  std::string time_zone;
   std::string suggest_colleagues;
+  std::string https;
   std::string acme_directory;  // Only after the operator has agreed to that CA's terms.
   BackupAnswers backup;
   std::string default_backup_key_file;
+  friend bool operator==(const SetupOptions&, const SetupOptions&) = default;
 };
 
 // Checks for a Question. Errors of the first: kNotFound.
@@ -38,8 +42,14 @@ bool HasHookedCertificate();
 // The account's address in the form in which it is stored. Errors: kInvalid, with what to type.
 base::Result<std::string> CheckSetupAccount(const std::string& text);
 
-// All but the account. `before` has what was answered at an earlier run, or nothing. Errors: one sentence that says
-// what is wrong with an option.
+// Returns the answers for a new configuration. `before` has the account, and what was answered at an earlier run.
+// Errors: one sentence that says what is wrong with an option.
 base::Result<SetupAnswers> AskForAnswers(const Questions& questions, const SetupOptions& given, SetupAnswers before);
+
+// Returns the answers of an existing configuration with the changes that the options ask for. The others are not
+// checked, since the operator may have written more than setup understands. `questions` asks nothing. With
+// `completes`, it also adds what a finished setup has: HTTPS, and a certificate from certbot's hook. Errors: the same.
+base::Result<SetupAnswers> ChangeAnswers(const Questions& questions, const SetupOptions& given,
+                                         const node::NodeConfig& config, SetupAnswers before, bool completes);
 
 }  // namespace app

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <array>
-#include <ctime>
+#include <chrono>
 #include <filesystem>
 #include <utility>
 
@@ -17,10 +17,11 @@
 #include "app/privileges.h"
 #include "backup/target/address.h"
 #include "backup/target/pasted_key.h"
+#include "base/clock.h"
+#include "deliver/quarantine/time_of_day.h"
 #include "mail/ascii.h"
 #include "mail/text/typed_text.h"
 #include "node/backup/schedule.h"
-#include "node/config/config_text.h"
 
 namespace app {
 namespace {
@@ -55,7 +56,7 @@ constexpr std::array<BackupSetupKey, 9> kBackupSetupKeys{{
     {"sftp_known_hosts_file", &BackupAnswers::sftp_known_hosts_file, &NodeConfig::backup_sftp_known_hosts_file, "FILE",
      "The SFTP server's host keys, as ssh-keyscan prints them"},
     {"schedule", &BackupAnswers::schedule, &NodeConfig::backup_schedule, "TIMES",
-     "When to back up, in UTC, or none (default: at 03:30 local time)"},
+     "When to back up, in UTC, or none (default: at 03:30 in the site's time zone)"},
 }};
 
 constexpr std::string_view kBackupOffer =
@@ -86,13 +87,11 @@ Result<std::string> CheckBackupSchedule(const std::string& typed) {
   return typed;
 }
 
-// 03:30 on this machine's clock.
-std::string NightInUtc() {
+// Returns the time in UTC that is 03:30 at the site today.
+std::string NightInUtc(const std::string& time_zone) {
   constexpr long kDayMinutes = 24L * 60;
-  const std::time_t now = std::time(nullptr);
-  std::tm local{};
-  ::localtime_r(&now, &local);
-  const long minutes = (3L * 60 + 30 - local.tm_gmtoff / 60 + kDayMinutes) % kDayMinutes;
+  const std::chrono::minutes ahead = deliver::held::ZoneAt(base::SystemClock().WallNow(), time_zone);
+  const long minutes = (3L * 60 + 30 - ahead.count() + kDayMinutes) % kDayMinutes;
   return fmt::format("{:02}:{:02}", minutes / 60, minutes % 60);
 }
 
@@ -102,21 +101,24 @@ class BackupInterview {
   BackupInterview(const Questions* questions, const BackupAnswers* given, BackupAnswers previous)
       : questions_(*questions), given_(*given), previous_(std::move(previous)) {}
 
-  Result<BackupAnswers> Run(const std::string& default_key_file) {
+  Result<BackupAnswers> Run(const std::string& default_key_file, const std::string& time_zone) {
     RETURN_IF_ERROR(
         Ask(&BackupAnswers::target, {.text = "Target for backups", .may_be_none = true, .check = CheckBackupTarget}));
-    if (answers_.target.empty()) return answers_;
+    // The key stays, because the backups that exist need it.
+    if (answers_.target.empty()) return BackupAnswers{.key_file = previous_.key_file};
     ASSIGN_OR_RETURN(const backup::TargetAddress address, backup::ParseTargetAddress(answers_.target));
     if (address.kind == backup::TargetAddress::Kind::kS3) RETURN_IF_ERROR(AskForS3());
     if (address.kind == backup::TargetAddress::Kind::kSftp) RETURN_IF_ERROR(AskForSftp(address));
     RETURN_IF_ERROR(Ask(&BackupAnswers::schedule, {.text = "Time of the daily backup, in UTC",
-                                                   .proposal = previous_.target.empty() ? NightInUtc() : "",
+                                                   .proposal = previous_.target.empty() ? NightInUtc(time_zone) : "",
                                                    .may_be_none = true,
                                                    .check = CheckBackupSchedule}));
     const std::string& key_file = given_.key_file.empty() ? previous_.key_file : given_.key_file;
     if (backup::IsPastedKey(key_file))
       return base::Error(base::Errc::kInvalid, fmt::format("--backup-key-file {}", backup::kTakesFileOfKey));
     answers_.prunes = previous_.prunes;
+    // Backups that the operator has left unencrypted stay so when only their schedule changes.
+    if (key_file.empty() && given_.target.empty() && answers_.target == previous_.target) return answers_;
     std::error_code unknown;
     answers_.key_file = key_file.empty() ? default_key_file : std::filesystem::absolute(key_file, unknown).string();
     return answers_;
@@ -209,9 +211,9 @@ void AddBackupSetupOptions(CLI::App* command, BackupAnswers* given) {
 }
 
 Result<BackupAnswers> AskForBackups(const Questions& questions, const BackupAnswers& given, const BackupAnswers& before,
-                                    const std::string& default_key_file) {
+                                    const std::string& default_key_file, const std::string& time_zone) {
   if (given.target.empty()) questions.Introduce(kBackupOffer);
-  ASSIGN_OR_RETURN(BackupAnswers answers, BackupInterview(&questions, &given, before).Run(default_key_file));
+  ASSIGN_OR_RETURN(BackupAnswers answers, BackupInterview(&questions, &given, before).Run(default_key_file, time_zone));
   if (answers.target.empty() && given.target.empty() && given != BackupAnswers()) {
     return Error(Errc::kInvalid, "the other --backup options need --backup-target");
   }
@@ -219,28 +221,29 @@ Result<BackupAnswers> AskForBackups(const Questions& questions, const BackupAnsw
   Result<bool> can_delete = TestBackupTarget(answers);
   while (!can_delete && questions.is_asking() && given.target.empty()) {
     questions.Tell(can_delete.error().message());
-    ASSIGN_OR_RETURN(answers, BackupInterview(&questions, &given, answers).Run(default_key_file));
-    if (answers.target.empty()) return answers;
+    ASSIGN_OR_RETURN(answers, BackupInterview(&questions, &given, answers).Run(default_key_file, time_zone));
+    if (answers.target.empty()) return BackupAnswers{.key_file = before.key_file};
     can_delete = TestBackupTarget(answers);
   }
   if (!can_delete) return std::move(can_delete).error().In("test the target for backups");
-  answers.prunes = *can_delete;
-  questions.Tell(answers.prunes ? "The target for backups works."
-                                : "The target for backups works. These credentials cannot delete, so old backups stay "
-                                  "until you run `posthorn backup prune` with other credentials.");
+  // For the same target, `prune = false` may be the operator's choice.
+  answers.prunes = *can_delete && (before.prunes || answers.target != before.target);
+  questions.Tell(*can_delete ? "The target for backups works."
+                             : "The target for backups works. These credentials cannot delete, so old backups stay "
+                               "until you run `posthorn backup prune` with other credentials.");
   if (answers.key_file != before.key_file) RETURN_IF_ERROR(HaveBackupKeySaved(questions, answers.key_file));
   return answers;
 }
 
-std::string BackupSection(const BackupAnswers& answers) {
-  if (answers.target.empty()) return {};
-  std::string lines = "\n[backup]\n# The schedule is in UTC. `posthorn backup status` shows the last backup.\n";
-  for (const BackupSetupKey& key : kBackupSetupKeys) {
-    if (!(answers.*key.answer).empty())
-      lines += fmt::format("{} = {}\n", key.name, node::TomlString(answers.*key.answer));
+void ChooseBackups(const BackupAnswers& answers, NodeConfig* config) {
+  const bool has_retention = config->backup_keep_daily + config->backup_keep_weekly + config->backup_keep_monthly > 0;
+  if (config->backup_target.empty() && !answers.target.empty() && !has_retention) {
+    config->backup_keep_daily = 7;
+    config->backup_keep_weekly = 4;
+    config->backup_keep_monthly = 12;
   }
-  lines += "keep_daily = 7\nkeep_weekly = 4\nkeep_monthly = 12\n";
-  return answers.prunes ? lines : lines + "prune = false\n";
+  for (const BackupSetupKey& key : kBackupSetupKeys) config->*key.member = answers.*key.answer;
+  config->backup_prune = answers.prunes;
 }
 
 BackupAnswers BackupAnswersOf(const NodeConfig& config) {

@@ -10,7 +10,7 @@
 
 namespace app {
 
-// The [backup] keys of the same names. Without a target there are no backups, and all are empty.
+// The [backup] keys of the same names. Without a target there are no backups.
 struct BackupAnswers {
   std::string target;
   std::string key_file;
@@ -32,10 +32,11 @@ void AddBackupSetupOptions(CLI::App* command, BackupAnswers* given);
 // user, creates the key unless its file exists, and has the operator save the key. Errors: a sentence that says what is
 // wrong with an option.
 base::Result<BackupAnswers> AskForBackups(const Questions& questions, const BackupAnswers& given,
-                                          const BackupAnswers& before, const std::string& default_key_file);
+                                          const BackupAnswers& before, const std::string& default_key_file,
+                                          const std::string& time_zone);
 
-// The section of the configuration; empty without a target.
-std::string BackupSection(const BackupAnswers& answers);
+// Sets the [backup] keys. The first target also gets a retention, unless the configuration has one.
+void ChooseBackups(const BackupAnswers& answers, node::NodeConfig* config);
 BackupAnswers BackupAnswersOf(const node::NodeConfig& config);
 
 }  // namespace app

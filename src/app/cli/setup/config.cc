@@ -1,139 +1,235 @@
 #include "app/cli/setup/config.h"
 
 #include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstddef>
 #include <utility>
+#include <variant>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "app/cli/setup/dns_lists.h"
-#include "base/check.h"
 #include "mail/address/address_domain.h"
-#include "node/config/config.h"
+#include "node/config/config_editor.h"
+#include "node/config/config_text.h"
+#include "node/config/reloader.h"
 #include "node/dns/dns_records.h"
 
 namespace app {
 namespace {
 
-// A TOML string of one line.
-std::string Quoted(std::string_view text) {
-  std::string out = "\"";
-  for (const char c : text) {
-    if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) {
-      out += fmt::format("\\u{:04X}", static_cast<unsigned>(c));
-      continue;
-    }
-    if (c == '"' || c == '\\') out += '\\';
-    out += c;
+using base::Result;
+using node::ConfigEditor;
+using node::NodeConfig;
+
+constexpr std::string_view kHttpsKey = "public.listen_tls";
+
+// Each stands above its key, if setup adds that.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 9> kSetupComments{{
+    {"time_zone", "For quarantine digests, out-of-office replies and the dates in Sieve scripts."},
+    {"acme.directory", "The node obtains and renews its certificates: posthorn acme status"},
+    {"backup.schedule", "In UTC. `posthorn backup status` shows the last backup."},
+    {"console.suggest_colleagues", "The users of a domain see each other's names and free/busy times."},
+    {"deliver.routes", "All mail for others goes to this server."},
+    {"filter.clamd", "ClamAV scans the mail from outside, which waits while the scanner is down."},
+    {"filter.dns_lists", "Each list with the answer codes that count, and their points."},
+    {"public.listen", "For ACME challenges and the settings of mail clients."},
+    {kHttpsKey, "For the webmail, the console, JMAP, calendars and the MTA-STS policy."},
+}};
+
+std::string_view SetupCommentOn(std::string_view key) {
+  for (const auto& [name, comment] : kSetupComments) {
+    if (name == key) return comment;
   }
-  return out + '"';
+  return {};
 }
 
-// Sets the value of a line that stands in the configuration once. False: it does not.
-bool Replace(std::string_view old, std::string_view key, std::string_view value, std::string* config) {
-  const std::string line = fmt::format("\n{} = {}\n", key, old);
-  const std::size_t at = config->find(line);
-  if (at == std::string::npos || config->find(line, at + 1) != std::string::npos) return false;
-  config->replace(at, line.size(), fmt::format("\n{} = {}\n", key, value));
-  return true;
+// Returns the index of the server's [[next_hop]], or the number of these tables.
+std::size_t IndexOfNextHop(const NodeConfig& config, const std::string& hop) {
+  return static_cast<std::size_t>(std::ranges::find(config.next_hops, hop, &node::NextHopConfig::hop) -
+                                  config.next_hops.begin());
 }
 
-// Of the packaged configuration, whose lines are known.
-void Set(std::string_view old, std::string_view key, std::string_view value, std::string* config) {
-  CHECK(Replace(old, key, value, config));
-}
-
-void LeaveOutIpv6(std::string* config) {
-  for (const char* port : {"25", "587", "465", "993"}) {
-    const std::string both = fmt::format("\"0.0.0.0:{0}\", \"[::]:{0}\"]\n", port);
-    const std::size_t at = config->find(both);
-    CHECK(at != std::string::npos);
-    config->replace(at, both.size(), fmt::format("\"0.0.0.0:{}\"]\n", port));
+SetupAnswers SetupAnswersOf(const NodeConfig& config, const ConfigEditor& editor) {
+  SetupAnswers answers{.account = config.postmaster,
+                       .hostname = config.hostname,
+                       .volume_bytes = config.volume_size,
+                       .certificate = config.tls_certificate,
+                       .key = config.tls_key,
+                       .smarthost = node::SmarthostOf(config),
+                       .dns_lists = DnsListChoiceOf(config),
+                       .acme_directory = config.acme_directory,
+                       .clamav = config.filter_clamd,
+                       .time_zone = config.time_zone,
+                       .has_ipv6 = std::ranges::count(config.smtp_listen, "[::]:25") > 0,
+                       .suggests_colleagues = config.console_suggest_colleagues,
+                       .backup = BackupAnswersOf(config)};
+  if (editor.Has(kHttpsKey)) answers.opens_https = !config.public_listen_tls.empty();
+  if (const std::size_t index = IndexOfNextHop(config, answers.smarthost); index < config.next_hops.size()) {
+    answers.smarthost_user = config.next_hops[index].username;
+    answers.smarthost_password_file = config.next_hops[index].password_file;
   }
+  return answers;
 }
 
-std::string SmarthostLines(const SetupAnswers& answers) {
-  std::string lines =
-      "\n[deliver]\n# All mail for others goes to this server.\nroutes = [" + Quoted("* " + answers.smarthost) + "]\n";
-  if (answers.smarthost_user.empty()) return lines;
-  return lines + fmt::format("\n[[next_hop]]\nhop = {}\ntls = \"required\"\nusername = {}\npassword_file = {}\n",
-                             Quoted(answers.smarthost), Quoted(answers.smarthost_user),
-                             Quoted(answers.smarthost_password_file));
+std::vector<std::string> WebAddresses(const NodeConfig& config, std::uint16_t port) {
+  std::vector<std::string> addresses = AddressesOfImap(config, port);
+  if (addresses.empty()) addresses.push_back(fmt::format("0.0.0.0:{}", port));
+  return addresses;
 }
 
-// Appended, and no part of the packaged file, so that a file that an earlier release has written is still recognised.
-std::string AcmeLines(const SetupAnswers& answers) {
-  if (answers.acme_directory.empty()) return {};
-  const auto addresses = [&answers](int port) {
-    return answers.has_ipv6 ? fmt::format("[\"0.0.0.0:{0}\", \"[::]:{0}\"]", port)
-                            : fmt::format("[\"0.0.0.0:{}\"]", port);
+// Returns the configuration with all answers but the login at the smarthost. `before` are its own answers.
+NodeConfig WithSetupAnswers(NodeConfig config, const SetupAnswers& before, const SetupAnswers& answers) {
+  config.hostname = answers.hostname;
+  config.time_zone = answers.time_zone;
+  config.volume_size = answers.volume_bytes;
+  config.tls_certificate = answers.certificate;
+  config.tls_key = answers.key;
+  config.filter_clamd = answers.clamav;
+  config.console_suggest_colleagues = answers.suggests_colleagues;
+  if (answers.dns_lists != before.dns_lists) ChooseDnsLists(answers.dns_lists, &config);
+  if (answers.backup != before.backup) ChooseBackups(answers.backup, &config);
+  if (answers.opens_https != before.opens_https) {
+    config.public_listen_tls = answers.opens_https == true ? WebAddresses(config, 443) : std::vector<std::string>();
+  }
+  if (answers.acme_directory != before.acme_directory) {
+    config.acme_directory = answers.acme_directory;
+    config.acme_agree_to_terms = true;
+    if (config.public_listen.empty()) config.public_listen = WebAddresses(config, 80);
+  }
+  if (answers.smarthost != before.smarthost) {
+    std::erase_if(config.routes, [](const std::string& route) { return route.starts_with("* "); });
+    if (!answers.smarthost.empty()) config.routes.push_back("* " + answers.smarthost);
+  }
+  return config;
+}
+
+// Writes one key of `config`, if that differs from `before`.
+struct ChangedKeyWriter {
+  const node::ConfigKey& key;
+  const NodeConfig& before;
+  const NodeConfig& config;
+  ConfigEditor* editor;
+
+  template <class Value>
+  Result<> operator()(Value NodeConfig::* member) const {
+    return before.*member == config.*member ? Result<>() : Write(config.*member);
+  }
+
+  Result<> Write(const std::vector<std::string>& items) const {
+    return editor->SetList(key.name, items, SetupCommentOn(key.name));
+  }
+  Result<> Write(const std::string& text) const { return Set(node::TomlString(text)); }
+  Result<> Write(std::chrono::seconds seconds) const { return Set(std::to_string(seconds.count())); }
+  Result<> Write(std::uint64_t number) const {
+    return key.form == node::ConfigKey::Form::kSize ? Write(node::FormatBytes(number)) : Set(std::to_string(number));
+  }
+  Result<> Write(bool is_on) const { return Set(is_on ? "true" : "false"); }
+  Result<> Write(const std::vector<std::uint64_t>& numbers) const {
+    return Set(fmt::format("[{}]", fmt::join(numbers, ", ")));
+  }
+  Result<> Set(std::string_view value) const { return editor->Set(key.name, value, SetupCommentOn(key.name)); }
+};
+
+Result<> WriteChangedKeys(const NodeConfig& before, const NodeConfig& config, ConfigEditor* editor) {
+  for (const node::ConfigKey& key : node::ConfigKeys()) {
+    RETURN_IF_ERROR(std::visit(ChangedKeyWriter{key, before, config, editor}, key.member));
+  }
+  return {};
+}
+
+// Sets the login in the [[next_hop]] with that index, which is added if it is the number of these tables.
+Result<> WriteNextHop(const NodeConfig& config, std::size_t index, const node::NextHopConfig& login,
+                      ConfigEditor* editor) {
+  const bool is_new = index == config.next_hops.size();
+  if (is_new && login.username.empty()) return {};
+  const node::NextHopConfig old = is_new ? node::NextHopConfig() : config.next_hops[index];
+  const auto set = [&](std::string_view name, const std::string& from, const std::string& to) {
+    return from == to ? Result<>() : editor->Set(fmt::format("next_hop[{}].{}", index, name), node::TomlString(to));
   };
-  return fmt::format(
-      "\n[public]\n# For ACME challenges, JMAP, the settings of mail clients and the MTA-STS policy.\nlisten = {}\n"
-      "listen_tls = {}\n\n[acme]\n# The node obtains and renews its certificates: posthorn acme status\n"
-      "directory = {}\nagree_to_terms = true\n",
-      addresses(80), addresses(443), Quoted(answers.acme_directory));
+  if (is_new) RETURN_IF_ERROR(editor->AppendTable("next_hop"));
+  RETURN_IF_ERROR(set("hop", old.hop, login.hop));
+  if (is_new) RETURN_IF_ERROR(set("tls", old.tls, "required"));
+  RETURN_IF_ERROR(set("username", old.username, login.username));
+  const bool keeps_password = !login.username.empty() && login.password_file.empty();
+  if (!keeps_password) RETURN_IF_ERROR(set("password", old.password, ""));
+  return set("password_file", old.password_file, login.password_file);
 }
 
-std::string ColleagueLines(const SetupAnswers& answers) {
-  if (!answers.suggests_colleagues) return {};
-  return "\n[console]\n# The users of a domain see each other's names and free/busy times.\nsuggest_colleagues = true\n";
+// The table of the former smarthost follows to the new one, or loses its login, unless another route needs it.
+// `config` has the new routes.
+Result<> WriteSmarthostLogin(const NodeConfig& config, const std::string& former, const SetupAnswers& answers,
+                             ConfigEditor* editor) {
+  const auto leads_there = [&former](const std::string& route) { return route.ends_with(former); };
+  const bool is_former_free = !former.empty() && std::ranges::none_of(config.routes, leads_there);
+  const std::size_t count = config.next_hops.size();
+  const std::size_t of_former = is_former_free ? IndexOfNextHop(config, former) : count;
+  if (answers.smarthost.empty()) return WriteNextHop(config, of_former, {.hop = former}, editor);
+  const std::size_t own = IndexOfNextHop(config, answers.smarthost);
+  return WriteNextHop(
+      config, own < count ? own : of_former,
+      {.hop = answers.smarthost, .username = answers.smarthost_user, .password_file = answers.smarthost_password_file},
+      editor);
 }
 
 }  // namespace
 
-std::string ComposeConfig(const SetupAnswers& answers) {
-  std::string config(kPackagedConfig);
-  const std::string domain(mail::DomainOf(answers.account));
-  Set("\"\"", "hostname", Quoted(answers.hostname), &config);
-  Set("\"16GiB\"", "size", Quoted(node::FormatBytes(answers.volume_bytes)), &config);
-  Set("[]", "domains", "[" + Quoted(domain) + "]", &config);
-  Set("\"\"", "postmaster", Quoted(answers.account), &config);
-  Set("\"\"", "certificate", Quoted(answers.certificate), &config);
-  Set("\"\"", "key", Quoted(answers.key), &config);
-  if (!answers.has_ipv6) LeaveOutIpv6(&config);
-  config +=
-      DnsListSection(answers.dns_lists) + AcmeLines(answers) + ColleagueLines(answers) + BackupSection(answers.backup);
-  if (!answers.smarthost.empty()) config += SmarthostLines(answers);
-  return config;
+Result<SetupAnswers> ReadAnswers(std::string_view text) {
+  ASSIGN_OR_RETURN(const NodeConfig config, node::ParseConfig(text, "configuration"));
+  ASSIGN_OR_RETURN(const ConfigEditor editor, ConfigEditor::Open(text));
+  return SetupAnswersOf(config, editor);
 }
 
-std::string ConfigLinesOf(const SetupAnswers& answers) {
-  std::string lines;
-  if (!answers.hostname.empty()) lines += "hostname = " + Quoted(answers.hostname) + "\n";
-  if (answers.volume_bytes != 0)
-    lines += "\n[volume]\nsize = " + Quoted(node::FormatBytes(answers.volume_bytes)) + "\n";
-  lines +=
-      DnsListSection(answers.dns_lists) + AcmeLines(answers) + ColleagueLines(answers) + BackupSection(answers.backup);
-  return answers.smarthost.empty() ? lines : lines + SmarthostLines(answers);
-}
-
-std::optional<SetupAnswers> ReadAnswers(std::string_view text) {
-  const auto config = node::ParseConfig(text, "configuration");
-  if (!config || config->postmaster.empty()) return std::nullopt;
-  SetupAnswers answers{.account = config->postmaster,
-                       .hostname = config->hostname,
-                       .volume_bytes = config->volume_size,
-                       .certificate = config->tls_certificate,
-                       .key = config->tls_key};
-  answers.has_ipv6 = std::ranges::count(config->smtp_listen, "[::]:25") > 0;
-  answers.dns_lists = DnsListChoiceOf(*config);
-  answers.acme_directory = config->acme_directory;
-  answers.suggests_colleagues = config->console_suggest_colleagues;
-  answers.backup = BackupAnswersOf(*config);
-  answers.smarthost = node::SmarthostOf(*config);
-  if (!config->next_hops.empty()) {
-    answers.smarthost_user = config->next_hops.front().username;
-    answers.smarthost_password_file = config->next_hops.front().password_file;
+Result<std::string> ComposeConfig(const SetupAnswers& answers) {
+  ASSIGN_OR_RETURN(const NodeConfig packaged, node::ParseConfig(kPackagedConfig, "configuration"));
+  NodeConfig config = packaged;
+  config.domains = {std::string(mail::DomainOf(answers.account))};
+  config.postmaster = answers.account;
+  for (std::vector<std::string>* const listen :
+       {&config.smtp_listen, &config.submission_listen, &config.submission_listen_tls, &config.imap_listen_tls}) {
+    if (!answers.has_ipv6) std::erase_if(*listen, [](const std::string& address) { return address.starts_with('['); });
   }
-  if (ComposeConfig(answers) != text) return std::nullopt;
-  return answers;
+  ASSIGN_OR_RETURN(ConfigEditor editor, ConfigEditor::Open(kPackagedConfig));
+  RETURN_IF_ERROR(WriteChangedKeys(packaged, config, &editor));
+  ASSIGN_OR_RETURN(EditedConfig edited, EditConfig(editor.text(), answers));
+  return std::move(edited.text);
 }
 
-std::optional<std::string> FillInCertificate(std::string config, const std::string& certificate,
-                                             const std::string& key) {
-  const bool is_done =
-      Replace("\"\"", "certificate", Quoted(certificate), &config) && Replace("\"\"", "key", Quoted(key), &config);
-  return is_done ? std::optional(std::move(config)) : std::nullopt;
+bool HasOnlyAnswers(std::string_view text) {
+  const auto config = node::ParseConfig(text, "configuration");
+  const auto answers = ReadAnswers(text);
+  if (!config || !answers || answers->account.empty()) return false;
+  const auto composed = node::ParseConfig(ComposeConfig(*answers).value_or(""), "configuration");
+  if (!composed) return false;
+  const node::ConfigChanges changes = node::CompareConfigs(*config, *composed);
+  return changes.applied.empty() && changes.need_restart.empty();
+}
+
+Result<EditedConfig> EditConfig(std::string_view text, const SetupAnswers& answers) {
+  ASSIGN_OR_RETURN(const NodeConfig old, node::ParseConfig(text, "configuration"));
+  ASSIGN_OR_RETURN(ConfigEditor editor, ConfigEditor::Open(text));
+  const SetupAnswers before = SetupAnswersOf(old, editor);
+  const NodeConfig config = WithSetupAnswers(old, before, answers);
+  RETURN_IF_ERROR(WriteChangedKeys(old, config, &editor));
+  if (answers.smarthost != before.smarthost || answers.smarthost_user != before.smarthost_user ||
+      answers.smarthost_password_file != before.smarthost_password_file)
+    RETURN_IF_ERROR(WriteSmarthostLogin(config, before.smarthost, answers, &editor));
+  // The empty list records the refusal, so that the next run does not open the port.
+  if (answers.opens_https == false && !editor.Has(kHttpsKey))
+    RETURN_IF_ERROR(editor.SetList(kHttpsKey, {}, SetupCommentOn(kHttpsKey)));
+  if (editor.changes().empty()) return EditedConfig{.text = std::string(text), .changes = {}};
+  return EditedConfig{.text = editor.text(), .changes = editor.changes()};
+}
+
+std::vector<std::string> AddressesOfImap(const NodeConfig& config, std::uint16_t port) {
+  std::vector<std::string> addresses;
+  for (const std::string& address : config.imap_listen_tls) {
+    if (address.ends_with(":993"))
+      addresses.push_back(fmt::format("{}:{}", address.substr(0, address.rfind(':')), port));
+  }
+  return addresses;
 }
 
 }  // namespace app

@@ -25,6 +25,13 @@ base::Result<std::vector<const dnsbl::Offer*>> OffersOfChoice(std::string_view c
   return dnsbl::FindOffers(names);
 }
 
+bool HasEntryOfZone(const std::vector<std::string>& entries, const dnsbl::OfferedZone& zone) {
+  return std::ranges::any_of(entries, [&zone](const std::string& text) {
+    const auto entry = dnsbl::ListEntry::Parse(text, zone.kind);
+    return entry && entry->zone == zone.Entry().zone;
+  });
+}
+
 }  // namespace
 
 std::string DnsListOffers() {
@@ -41,19 +48,17 @@ base::Result<std::string> CheckDnsListChoice(const std::string& typed) {
   return fmt::format("{}", fmt::join(names, ","));
 }
 
-std::string DnsListSection(std::string_view choice) {
-  const auto offers = OffersOfChoice(choice);
-  if (!offers || offers->empty()) return {};
-  std::string addresses;
-  std::string domains;
-  for (const dnsbl::Offer* offer : *offers) {
-    for (const dnsbl::OfferedZone& zone : offer->zones)
-      (zone.kind == dnsbl::ListKind::kAddresses ? addresses : domains) += fmt::format("  \"{}\",\n", zone.text);
+void ChooseDnsLists(std::string_view choice, node::NodeConfig* config) {
+  const auto chosen = OffersOfChoice(choice).value_or(std::vector<const dnsbl::Offer*>());
+  for (const dnsbl::Offer& offer : dnsbl::Offers()) {
+    const bool is_chosen = std::ranges::count(chosen, &offer) > 0;
+    for (const dnsbl::OfferedZone& zone : offer.zones) {
+      std::vector<std::string>& entries =
+          zone.kind == dnsbl::ListKind::kAddresses ? config->filter_dns_lists : config->filter_dns_domain_lists;
+      if (!is_chosen) std::erase(entries, zone.text);
+      if (is_chosen && !HasEntryOfZone(entries, zone)) entries.emplace_back(zone.text);
+    }
   }
-  std::string section = "\n[filter]\n# Each list with the answer codes that count, and their points.\n";
-  section += "dns_lists = [\n" + addresses + "]\n";
-  if (!domains.empty()) section += "dns_domain_lists = [\n" + domains + "]\n";
-  return section;
 }
 
 std::string DnsListChoiceOf(const node::NodeConfig& config) {

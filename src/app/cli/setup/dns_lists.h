@@ -16,8 +16,9 @@ std::string DnsListOffers();
 // of what was typed. Errors: kInvalid, with what to type.
 base::Result<std::string> CheckDnsListChoice(const std::string& typed);
 
-// The section of the configuration for a choice; empty for none.
-std::string DnsListSection(std::string_view choice);
+// Adds the entries of the chosen lists, and removes those of the other offered ones. The operator's own entries stay,
+// and a zone that has one gets no other.
+void ChooseDnsLists(std::string_view choice, node::NodeConfig* config);
 
 // The offered lists that a configuration has.
 std::string DnsListChoiceOf(const node::NodeConfig& config);

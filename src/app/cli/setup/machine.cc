@@ -2,18 +2,23 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstddef>
 #include <cstdio>
 #include <filesystem>
 #include <initializer_list>
 #include <memory>
+#include <string_view>
 #include <system_error>
 #include <vector>
 
+#include <netinet/in.h>
 #include <spawn.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/descriptor.h"
 #include "base/replace_file.h"
 #include "mail/ascii.h"
 #include "net/interface_addresses.h"
@@ -29,6 +34,15 @@ std::string LastStatus() {
   std::array<char, 1024> line{};
   const char* const read = std::fgets(line.data(), line.size(), output.get());
   return read == nullptr ? std::string() : std::string(mail::Trim(read));
+}
+
+// Whether a bind to all addresses of that family finds it taken.
+template <class Address>
+bool IsTakenAt(int family, const Address& address) {
+  const base::Descriptor probe(::socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const int yes = 1;
+  ::setsockopt(probe.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+  return ::bind(probe.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 && errno == EADDRINUSE;
 }
 
 }  // namespace
@@ -61,6 +75,24 @@ std::uint64_t ProposeVolumeBytes(std::uint64_t free_bytes) {
 bool HasIpv6() {
   const auto addresses = net::InterfaceAddresses();
   return !addresses || std::ranges::any_of(*addresses, [](const std::string& ip) { return ip.contains(':'); });
+}
+
+bool IsPortTaken(std::uint16_t port) {
+  sockaddr_in v4{};
+  v4.sin_family = AF_INET;
+  v4.sin_port = htons(port);
+  sockaddr_in6 v6{};
+  v6.sin6_family = AF_INET6;
+  v6.sin6_port = htons(port);
+  return IsTakenAt(AF_INET, v4) || IsTakenAt(AF_INET6, v6);
+}
+
+std::string ProposeTimeZone() {
+  constexpr std::string_view kFolder = "zoneinfo/";
+  std::error_code unknown;
+  const std::string path = std::filesystem::read_symlink("/etc/localtime", unknown).string();
+  const std::size_t at = path.rfind(kFolder);
+  return at == std::string::npos ? "UTC" : path.substr(at + kFolder.size());
 }
 
 bool HasSystemdUnit() {

@@ -18,6 +18,10 @@ std::uint64_t FreeBytes(const std::string& folder);
 std::uint64_t ProposeVolumeBytes(std::uint64_t free_bytes);
 
 bool HasIpv6();
+// Whether a program listens on this TCP port.
+bool IsPortTaken(std::uint16_t port);
+// Returns the name of the machine's time zone, or "UTC" if that is not known.
+std::string ProposeTimeZone();
 
 // Whether systemd runs this machine and has the unit of the package.
 bool HasSystemdUnit();

@@ -25,14 +25,15 @@
 #include "app/cli/setup/machine.h"
 #include "app/cli/text.h"
 #include "backup/target/address.h"
+#include "base/replace_file.h"
 #include "filter/dnsbl/offers.h"
 #include "mail/address/address.h"
 #include "mail/address/address_domain.h"
 #include "mail/address/spam_trap.h"
-#include "mail/ascii.h"
 #include "node/addresses/address_sources.h"
 #include "node/config/config_warnings.h"
 #include "node/config/password_file.h"
+#include "node/config/reloader.h"
 #include "node/dns/dns_records.h"
 #include "node/public/public_site.h"
 #include "transfer/files.h"
@@ -59,9 +60,22 @@ Result<> CheckMayWrite(const std::string& config) {
 }
 
 // Empty: backups go to no folder.
-std::string BackupFolderIn(const std::string& config_text) {
-  const std::string target = node::ParseConfig(config_text, "configuration").value_or(node::NodeConfig()).backup_target;
-  return backup::IsRemoteTarget(target) ? "" : target;
+std::string BackupFolderOf(const node::NodeConfig& config) {
+  return backup::IsRemoteTarget(config.backup_target) ? "" : config.backup_target;
+}
+
+// A file that was written by hand may hold a password, and then only some may read it.
+Result<> CopyOwnerAndMode(const std::string& from, const std::string& to) {
+  struct stat old{};
+  const bool is_done = ::stat(from.c_str(), &old) == 0 &&
+                       (::chown(to.c_str(), old.st_uid, old.st_gid) == 0 || (old.st_mode & S_IROTH) != 0) &&
+                       ::chmod(to.c_str(), old.st_mode & 0777) == 0;
+  return is_done ? Result<>() : base::ErrnoError("keep the owner and the mode of " + from, errno);
+}
+
+// Programs that call sendmail read the configuration.
+Result<> OpenToAllUsers(const std::string& path) {
+  return ::chmod(path.c_str(), 0644) == 0 ? Result<>() : base::ErrnoError("open " + path + " to all users", errno);
 }
 
 // By TLS from the first byte where that can be had (RFC 8314).
@@ -84,8 +98,10 @@ std::string PortsText(const node::NodeConfig& config) {
   const std::pair<const char*, std::vector<const std::vector<std::string>*>> services[] = {
       {"smtp", {&config.smtp_listen}},
       {"submission", {&config.submission_listen_tls, &config.submission_listen}},
-      {"imap", {&config.imap_listen_tls, &config.imap_listen}}};
+      {"imap", {&config.imap_listen_tls, &config.imap_listen}},
+      {"https", {&config.public_listen_tls}}};
   for (const auto& [name, lists] : services) {
+    if (std::ranges::all_of(lists, [](const auto* list) { return list->empty(); })) continue;
     text += fmt::format("{}{}", text.empty() ? "" : ", ", name);
     for (const auto* list : lists) {
       if (!list->empty()) text += ' ' + list->front().substr(list->front().rfind(':') + 1);
@@ -107,7 +123,9 @@ SetupSubcommand::SetupSubcommand(CLI::App* root, Invocation* invocation) : invoc
       "  posthorn setup --acme\n"
       "  posthorn setup --certbot\n"
       "  posthorn setup --backup-target /mnt/backup/posthorn\n"
-      "After an interruption, run it again to resume. To change an answer, give its option.\n"
+      "  posthorn setup --clamav /run/clamav/clamd.ctl --time-zone Europe/Berlin\n"
+      "After an interruption, run it again to resume. To change an answer, give its option: the other keys and the "
+      "comments of the configuration stay.\n"
       "Exit code 75: the configuration is written; start the node and run this again to create the account.");
   invocation->SetAction(command, [this] { return Run(); });
 }
@@ -137,23 +155,29 @@ void SetupSubcommand::AddOptions(CLI::App* command) {
        "File whose first line is the password at the relay host", "FILE");
   text("--dns-lists", &given_.dns_lists,
        "DNSBLs whose terms you accept: all, none, or some of " + filter::dnsbl::OfferNames(), "NAMES");
+  text("--clamav", &given_.clamav, "Socket, or host and port, of the ClamAV daemon that scans for viruses; or none",
+       "ADDRESS");
+  text("--time-zone", &given_.time_zone, "The site's time zone, such as Europe/Berlin; none: the machine's", "ZONE");
+  text("--https", &given_.https, "Whether port 443 serves the webmail, the console and JMAP: yes (default) or no",
+       "WORD");
   text("--suggest-colleagues", &given_.suggest_colleagues,
        "Whether the users of a domain see each other's names and free/busy times: yes or no", "WORD");
   AddBackupSetupOptions(command, &given_.backup);
   command->add_flag("--password-stdin", password_stdin_,
                     "Read the account's password from the first line of standard input, and ask nothing");
   command->add_flag("--no-start", starts_not_, "Write the configuration only");
-  command->add_flag("--force", forces_, "Overwrite an edited configuration; the old file is kept beside it");
+  command->add_flag("--force", forces_, "Replace the whole configuration; the old file is kept beside it");
 }
 
 int SetupSubcommand::Run() {
-  given_.default_backup_key_file = DefaultKeyFile(*invocation_);
-  if (account_.empty() && given_.backup != BackupAnswers()) {
-    if (const auto earlier = ReadEarlierSetup(); !earlier) return invocation_->Fail(earlier.error());
-  }
-  if (account_.empty() && !uses_certbot_ && !uses_acme_) {
+  names_account_ = !account_.empty();
+  if (!Completes() && given_ == SetupOptions()) {
     invocation_->Warn("posthorn: ADDRESS is required: `posthorn setup you@your-domain`\n");
     return kExitUsage;
+  }
+  given_.default_backup_key_file = DefaultKeyFile(*invocation_);
+  if (!names_account_) {
+    if (const auto earlier = ReadEarlierSetup(); !earlier) return invocation_->Fail(earlier.error());
   }
   auto done = uses_certbot_ ? GetCertificate() : Result<>();
   if (uses_acme_) done = ChooseAcme();
@@ -163,34 +187,33 @@ int SetupSubcommand::Run() {
 
 Result<> SetupSubcommand::SetUp() {
   const std::string path = invocation_->ConfigPath();
-  ASSIGN_OR_RETURN(account_, CheckSetupAccount(account_));
+  if (names_account_) {
+    ASSIGN_OR_RETURN(account_, CheckSetupAccount(account_));
+  }
   RETURN_IF_ERROR(CheckMayWrite(path));
   ASSIGN_OR_RETURN(const Before before, LookAtConfig());
-  ASSIGN_OR_RETURN(const std::string text, Compose(before));
-  const bool is_written = text == before.text;
-  const bool by_systemd = HasSystemdUnit() && path == kDefaultConfig;
+  ASSIGN_OR_RETURN(const EditedConfig edited, Compose(before));
   const bool is_running = IsRunning();
-  const bool will_run = !starts_not_ && (by_systemd || is_running);
-  const bool needs_account = will_run && !HasAccount();
-  std::string password;
-  if (needs_account) {
-    ASSIGN_OR_RETURN(password, Password());
-  }
-  if (!is_written) RETURN_IF_ERROR(WriteConfig(text));
-  if (by_systemd) RETURN_IF_ERROR(AllowUnitToWriteBackups(BackupFolderIn(text)));
-  if (!starts_not_ && by_systemd && !(is_written && is_running)) RETURN_IF_ERROR(StartNode(is_running));
-  if (needs_account) RETURN_IF_ERROR(AddAccount(password));
-  if (will_run) RETURN_IF_ERROR(FinishNewSite());
-  if (will_run) AddSigningKey();
-  if (!is_written && will_run && !by_systemd) Say("The node must be restarted to use the new configuration.");
+  const bool will_run = !starts_not_ && (UsesSystemd() || is_running);
+  bool adds_account = names_account_ && will_run && !HasAccount();
+  ASSIGN_OR_RETURN(const std::string password, adds_account ? Password() : Result<std::string>(""));
+  RETURN_IF_ERROR(WriteConfig(before, edited));
+  RETURN_IF_ERROR(PutInForce(before, edited.text, is_running));
   ASSIGN_OR_RETURN(const node::NodeConfig config, node::LoadConfig(path));
-  TellWhatIsLeft(config);
+  if (adds_account) RETURN_IF_ERROR(AddAccount(password));
+  if (will_run && !names_account_) {
+    ASSIGN_OR_RETURN(adds_account, AddPostmasterToEmptySite(config));
+  }
+  if (will_run) RETURN_IF_ERROR(FinishNewSite());
+  if (will_run && (names_account_ || adds_account)) AddSigningKey();
+  const bool concerns_clients = Completes() || adds_account || !given_.hostname.empty() || !given_.https.empty();
+  if (concerns_clients || invocation_->is_json()) TellWhatIsLeft(config);
   TellWarnings();  // Last, because some refer to the DNS records above.
-  if (starts_not_) Say("Run `posthorn setup " + account_ + "` again to start the node and create the account.");
+  if (starts_not_ && names_account_)
+    Say("Run `posthorn setup " + account_ + "` again to start the node and create the account.");
   if (will_run || starts_not_) return {};
-  return Error(Errc::kClosed, fmt::format("the node is not running yet: start it with `posthorn serve --config {}`, "
-                                          "then run this again, to create the account",
-                                          path));
+  return Error(Errc::kClosed, fmt::format("the node is not running yet: start it with `posthorn serve --config {}`{}",
+                                          path, names_account_ ? ", then run this again, to create the account" : ""));
 }
 
 Result<node::NodeConfig> SetupSubcommand::ReadEarlierSetup() {
@@ -203,7 +226,8 @@ Result<node::NodeConfig> SetupSubcommand::ReadEarlierSetup() {
 
 Result<> SetupSubcommand::ChooseAcme() {
   ASSIGN_OR_RETURN(const node::NodeConfig config, ReadEarlierSetup());
-  if (account_.empty()) return Error(Errc::kInvalid, "name the first account: `posthorn setup you@your-domain --acme`");
+  if (account_.empty() && config.domains.empty())
+    return Error(Errc::kInvalid, "name the first account: `posthorn setup you@your-domain --acme`");
   std::string& directory = given_.acme_directory;
   if (directory.empty()) directory = config.acme_directory.empty() ? kLetsEncryptDirectory : config.acme_directory;
   return PrepareAcme(Questions(invocation_->terminal(), MayAsk()), directory, agrees_to_terms_, config);
@@ -212,7 +236,7 @@ Result<> SetupSubcommand::ChooseAcme() {
 Result<> SetupSubcommand::GetCertificate() {
   const auto config = ReadEarlierSetup();
   RETURN_IF_ERROR(config);
-  if (config->domains.empty() || account_.empty()) {
+  if (config->domains.empty()) {
     return Error(
         Errc::kInvalid,
         "run `posthorn setup you@your-domain` first, and create the DNS records that it prints: certbot needs them");
@@ -232,75 +256,39 @@ Result<SetupSubcommand::Before> SetupSubcommand::LookAtConfig() const {
   const std::string path = invocation_->ConfigPath();
   if (!IsThere(path)) return Before();
   ASSIGN_OR_RETURN(std::string text, node::ReadConfigText(path));
-  if (text == kPackagedConfig) return Before{.text = std::move(text)};
-  auto answers = ReadAnswers(text);
-  if (forces_ || (answers && answers->account == account_)) {
-    return Before{.text = std::move(text), .answers = std::move(answers)};
-  }
   const auto config = node::ParseConfig(text, path);
+  if (forces_ || text == kPackagedConfig)
+    return Before{.text = std::move(text), .config = config.value_or(node::NodeConfig())};
   if (!config) {
     return Error(Errc::kInvalid, config.error().message() + "; correct that, or overwrite the file with --force");
   }
   const std::string domain(mail::DomainOf(account_));
-  if (std::ranges::count(config->domains, domain) > 0) return Before{.text = std::move(text), .is_own = true};
+  if (!names_account_ || std::ranges::count(config->domains, domain) > 0)
+    return Before{.text = std::move(text), .config = *config, .is_kept = true};
   return Error(Errc::kExists, fmt::format("{} does not serve {}: add that to mail.domains there, reload, and run this "
                                           "again; or overwrite it with --force, which keeps the old one beside it",
                                           path, domain));
 }
 
-Result<std::string> SetupSubcommand::Compose(const Before& before) const {
-  if (before.is_own) return FillIn(before.text);
-  SetupAnswers answers = before.answers.value_or(SetupAnswers());
-  answers.account = account_;
+Result<EditedConfig> SetupSubcommand::Compose(const Before& before) const {
+  if (!before.is_kept && account_.empty())
+    return Error(Errc::kInvalid, "name the first account: `posthorn setup you@your-domain`");
   // What was answered once is not asked again; an option changes it.
-  const Questions questions(invocation_->terminal(), !before.answers && MayAsk());
-  ASSIGN_OR_RETURN(answers, AskForAnswers(questions, given_, std::move(answers)));
-  return ComposeConfig(answers);
-}
-
-Result<std::string> SetupSubcommand::FillIn(const std::string& own) const {
-  const std::string path = invocation_->ConfigPath();
-  const bool has_other_options = !given_.hostname.empty() || !given_.volume_size.empty() || !given_.smarthost.empty() ||
-                                 !given_.smarthost_user.empty() || !given_.smarthost_password_file.empty() ||
-                                 !given_.dns_lists.empty() || !given_.suggest_colleagues.empty() || uses_acme_ ||
-                                 given_.backup != BackupAnswers();
-  if (has_other_options) {
-    ASSIGN_OR_RETURN(const std::string lines, LinesToAdd(own));
-    if (given_.backup.target.starts_with('/') && HasSystemdUnit() && path == kDefaultConfig) {
-      RETURN_IF_ERROR(AllowUnitToWriteBackups(given_.backup.target));
-      Say("The node may write to that folder once it has been restarted.");
-    }
-    return Error(Errc::kExists,
-                 fmt::format("{} was edited by hand and stays as it is. Replace it with --force, or put these lines "
-                             "into it, each under its section if the file has that already:\n\n{}",
-                             path, mail::Trim(lines)));
+  const bool is_answered = before.is_kept || HasOnlyAnswers(before.text);
+  const Questions questions(invocation_->terminal(), !is_answered && MayAsk());
+  ASSIGN_OR_RETURN(SetupAnswers answers, is_answered ? ReadAnswers(before.text) : Result<SetupAnswers>(SetupAnswers()));
+  if (before.is_kept) {
+    ASSIGN_OR_RETURN(answers, ChangeAnswers(questions, given_, before.config, std::move(answers), Completes()));
+    auto edited = EditConfig(before.text, answers);
+    if (!edited) return std::move(edited).error().In("change " + invocation_->ConfigPath());
+    return edited;
   }
-  Say(path + " is left unchanged, because it differs from what this command would write.");
-  const bool is_given = !given_.certificate.empty();
-  ASSIGN_OR_RETURN(const node::NodeConfig config, node::ParseConfig(own, path));
-  // A file that certbot has left would take the place of the certificates from ACME.
-  if (!is_given && (!HasHookedCertificate() || !config.acme_directory.empty())) return own;
-  const auto filled =
-      FillInCertificate(own, is_given ? given_.certificate : kHookedCertificate, is_given ? given_.key : kHookedKey);
-  if (filled) Say("Only its empty tls.certificate and tls.key are filled in.");
-  if (!filled && is_given) Say("It names a certificate already: change tls.certificate and tls.key there.");
-  return filled.value_or(own);
-}
-
-Result<std::string> SetupSubcommand::LinesToAdd(const std::string& own) const {
-  ASSIGN_OR_RETURN(const node::NodeConfig config, node::ParseConfig(own, invocation_->ConfigPath()));
-  SetupAnswers answers{.account = account_, .volume_bytes = config.volume_size};
-  // The key of existing backups must stay.
-  answers.backup.key_file = config.backup_key_file;
-  const bool changes_login = !given_.smarthost_user.empty() || !given_.smarthost_password_file.empty();
-  if (changes_login) answers.smarthost = node::SmarthostOf(config);
-  ASSIGN_OR_RETURN(answers, AskForAnswers(Questions(invocation_->terminal(), false), given_, std::move(answers)));
-  if (given_.hostname.empty()) answers.hostname.clear();
-  if (given_.volume_size.empty()) answers.volume_bytes = 0;
-  return ConfigLinesOf(answers) +
-         (given_.dns_lists == "none" ? "\n[filter]\ndns_lists = []\ndns_domain_lists = []" : "") +
-         (given_.suggest_colleagues.empty() || answers.suggests_colleagues ? ""
-                                                                           : "\n[console]\nsuggest_colleagues = false");
+  answers.account = account_;
+  // The program that has the port may be this node.
+  if (!before.config.public_listen_tls.empty()) answers.opens_https = true;
+  ASSIGN_OR_RETURN(answers, AskForAnswers(questions, given_, std::move(answers)));
+  ASSIGN_OR_RETURN(std::string text, ComposeConfig(answers));
+  return EditedConfig{.text = std::move(text), .changes = {}};
 }
 
 bool SetupSubcommand::IsRunning() const {
@@ -330,25 +318,35 @@ Result<std::string> SetupSubcommand::Password() const {
   }
 }
 
-Result<> SetupSubcommand::WriteConfig(const std::string& text) const {
-  const std::string path = invocation_->ConfigPath();
+Result<> SetupSubcommand::WriteConfig(const Before& before, const EditedConfig& edited) const {
+  std::string path = invocation_->ConfigPath();
+  if (edited.text == before.text) {
+    Say(path + " is left unchanged.");
+    return {};
+  }
+  std::error_code unknown;
+  if (std::filesystem::is_symlink(path, unknown) && IsThere(path))
+    path = std::filesystem::canonical(path, unknown).string();
   const std::string candidate = path + ".new";
-  RETURN_IF_ERROR(transfer::ReplaceFile(candidate, text));
-  // Programs that call sendmail read it.
-  if (::chmod(candidate.c_str(), 0644) != 0) return base::ErrnoError("open " + candidate + " to all users", errno);
-  if (auto checked = CheckCandidate(candidate); !checked) {
+  // Its mode is 0600 until it has the right one.
+  RETURN_IF_ERROR(base::ReplaceFile(candidate, edited.text));
+  Result<> checked = before.is_kept ? CopyOwnerAndMode(path, candidate) : OpenToAllUsers(candidate);
+  if (checked) checked = CheckCandidate(candidate);
+  if (!checked) {
     std::error_code ignored;
     std::filesystem::remove(candidate, ignored);
     return checked;
   }
   if (forces_ && IsThere(path)) {
     const std::string old = path + ".old";
-    ASSIGN_OR_RETURN(const std::string old_text, node::ReadConfigText(path));
-    RETURN_IF_ERROR(transfer::ReplaceFile(old, old_text));
+    RETURN_IF_ERROR(transfer::ReplaceFile(old, before.text));
     Say("Kept the old configuration as " + old);
   }
   RETURN_IF_ERROR(transfer::NameDurably(candidate, path));
-  Say("Wrote " + path);
+  Say(before.is_kept ? "Changed in " + path + ":" : "Wrote " + path);
+  for (const std::string& change : edited.changes) {
+    if (!invocation_->is_json()) invocation_->Print("  " + change + "\n");
+  }
   return {};
 }
 
@@ -372,6 +370,26 @@ Result<> SetupSubcommand::CheckCandidate(const std::string& path) const {
   return {};
 }
 
+Result<> SetupSubcommand::PutInForce(const Before& before, const std::string& text, bool is_running) const {
+  ASSIGN_OR_RETURN(const node::NodeConfig config, node::ParseConfig(text, invocation_->ConfigPath()));
+  if (UsesSystemd()) RETURN_IF_ERROR(AllowUnitToWriteBackups(BackupFolderOf(config)));
+  if (starts_not_ || (is_running && text == before.text)) return {};
+  const bool has_new_folder = UsesSystemd() && BackupFolderOf(config) != BackupFolderOf(before.config);
+  if (is_running && !has_new_folder && node::CompareConfigs(before.config, config).need_restart.empty()) {
+    if (auto reloaded = invocation_->CallNode("reload"); !reloaded)
+      return std::move(reloaded).error().In("the configuration is written, but `posthorn reload` fails");
+    Say("The node has reloaded its configuration.");
+    return {};
+  }
+  if (UsesSystemd()) return StartNode(is_running);
+  if (is_running) Say("The node must be restarted to use the new configuration.");
+  return {};
+}
+
+bool SetupSubcommand::UsesSystemd() const {
+  return HasSystemdUnit() && invocation_->ConfigPath() == kDefaultConfig;
+}
+
 Result<> SetupSubcommand::StartNode(bool is_running) const {
   Say(is_running ? "Restarting the node." : "Starting the node; the first start creates the volume.");
   RETURN_IF_ERROR(RestartUnit());
@@ -380,12 +398,25 @@ Result<> SetupSubcommand::StartNode(bool is_running) const {
   return {};
 }
 
-Result<> SetupSubcommand::AddAccount(const std::string& password) const {
-  ASSIGN_OR_RETURN(auto node, invocation_->ConnectToNode());
-  ASSIGN_OR_RETURN(const boost::json::object listed, node.Call("user.list", {{"limit", 2}}));
-  const bool is_first = std::ranges::all_of(RowsOf(listed, "accounts"), [](const boost::json::object& row) {
+// A node that is to join a cluster must stay without accounts.
+Result<bool> SetupSubcommand::AddPostmasterToEmptySite(const node::NodeConfig& config) const {
+  const bool is_served = std::ranges::count(config.domains, mail::DomainOf(account_)) > 0;
+  if (!is_served || !config.cluster_listen.empty() || !HasNoAccounts().value_or(false)) return false;
+  ASSIGN_OR_RETURN(const std::string password, Password());
+  RETURN_IF_ERROR(AddAccount(password));
+  return true;
+}
+
+Result<bool> SetupSubcommand::HasNoAccounts() const {
+  ASSIGN_OR_RETURN(const boost::json::object listed, invocation_->CallNode("user.list", {{"limit", 2}}));
+  return std::ranges::all_of(RowsOf(listed, "accounts"), [](const boost::json::object& row) {
     return TextOf(row, "address") == mail::kSpamTrapAccount;
   });
+}
+
+Result<> SetupSubcommand::AddAccount(const std::string& password) const {
+  ASSIGN_OR_RETURN(auto node, invocation_->ConnectToNode());
+  ASSIGN_OR_RETURN(const bool is_first, HasNoAccounts());
   if (is_first) RETURN_IF_ERROR(MarkNewSite(true));
   const auto made = node.Call("user.add", {{"address", account_}, {"password", password}});
   // The node was stopped when we looked for the account.
@@ -459,8 +490,8 @@ void SetupSubcommand::TellWhatIsLeft(const node::NodeConfig& config) const {
   invocation_->out() << '\n'
                      << DnsInstructions(config, KnownAddresses(config))
                      << DkimInstructions(AskForDkimRecords(*invocation_)) << "\nIn a mail client:\n  login            "
-                     << account_ << "\n  IMAP server      " << host << ", " << PortText(imap) << "\n  outgoing server  "
-                     << host << ", " << PortText(submission) << '\n';
+                     << (account_.empty() ? "the address" : account_) << "\n  IMAP server      " << host << ", "
+                     << PortText(imap) << "\n  outgoing server  " << host << ", " << PortText(submission) << '\n';
   if (node::ServesJmap(config)) invocation_->out() << "  or JMAP          " << node::SiteOf(config).JmapUrl() << '\n';
   if (node::ServesDav(config)) invocation_->out() << "  calendars        " << node::SiteOf(config).DavUrl() << '\n';
   TellOfConsole(config);
@@ -471,8 +502,7 @@ void SetupSubcommand::TellOfConsole(const node::NodeConfig& config) const {
   invocation_->out() << '\n';
   const std::string url = node::ConsoleUrlOf(config);
   if (url.empty())
-    return Say(
-        "The web console and JMAP need HTTPS: `posthorn setup --acme` turns it on, and so does public.listen_tls.");
+    return Say("The web console, the webmail and JMAP need HTTPS: `posthorn setup --https yes` opens it.");
   Say("The web console is at " + url +
       ". Add a second factor there, and then require one with `posthorn policy set "
       "--second-factor administrators`.");

@@ -1,7 +1,6 @@
 // posthorn setup: from an installed package to a node with its first account.
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include <CLI/App.hpp>
@@ -23,9 +22,9 @@ class SetupSubcommand {
  private:
   // The configuration that is there.
   struct Before {
-    std::string text;                     // Empty: none.
-    std::optional<SetupAnswers> answers;  // That it was written with; nothing: the package's, or somebody's own.
-    bool is_own = false;                  // Somebody has edited it, and it serves the account's domain: it stays.
+    std::string text;         // Empty: none.
+    node::NodeConfig config;  // The defaults if there is none, or if it cannot be read.
+    bool is_kept = false;     // Only single keys are changed. Otherwise the packaged one takes its place.
   };
 
   void AddOptions(CLI::App* command);
@@ -41,21 +40,26 @@ class SetupSubcommand {
 
   // Errors: kExists (it is for something else), and what keeps it from being read.
   base::Result<Before> LookAtConfig() const;
-  // The text that it shall have.
-  base::Result<std::string> Compose(const Before& before) const;
-  base::Result<std::string> FillIn(const std::string& own) const;
-  // What the options would change in an edited configuration, for the operator to add.
-  base::Result<std::string> LinesToAdd(const std::string& own) const;
+  // Returns the text that it shall have. Only a kept configuration has `changes`.
+  base::Result<EditedConfig> Compose(const Before& before) const;
+  // Whether this run is about the whole site, and does not only change some keys.
+  bool Completes() const { return names_account_ || uses_acme_ || uses_certbot_ || !given_.certificate.empty(); }
 
   // Whether the node of the configuration runs, and has the account.
   bool IsRunning() const;
   bool HasAccount() const;
   base::Result<std::string> Password() const;
 
-  base::Result<> WriteConfig(const std::string& text) const;
+  base::Result<> WriteConfig(const Before& before, const EditedConfig& edited) const;
   // Refuses what no node can serve, and tells what can go wrong.
   base::Result<> CheckCandidate(const std::string& path) const;
+  // Reloads the node if that is enough, and otherwise starts or restarts it, where systemd can.
+  base::Result<> PutInForce(const Before& before, const std::string& text, bool is_running) const;
+  bool UsesSystemd() const;
   base::Result<> StartNode(bool is_running) const;
+  // For a run without ADDRESS, which creates the postmaster's account only as the first one. Returns whether it has.
+  base::Result<bool> AddPostmasterToEmptySite(const node::NodeConfig& config) const;
+  base::Result<bool> HasNoAccounts() const;
   base::Result<> AddAccount(const std::string& password) const;
   // A file beside the configuration names the first account from before its creation until FinishNewSite() is done.
   std::string NewSiteMarkPath() const;
@@ -71,7 +75,8 @@ class SetupSubcommand {
   void Say(const std::string& text) const;
 
   Invocation* invocation_;
-  std::string account_;
+  std::string account_;  // ADDRESS, or else the postmaster. It may be empty.
+  bool names_account_ = false;
   SetupOptions given_;
   bool password_stdin_ = false;
   bool uses_certbot_ = false;
