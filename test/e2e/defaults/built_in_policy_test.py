@@ -1,13 +1,14 @@
 """A site that `posthorn setup` has never seen has the safe policy."""
 
 import os
+import pathlib
 import smtplib
 import sys
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from defaults.default_site import ADMIN, ANN, BOB, DefaultSite, message
-from fixtures.posthorn_node import wait_until
+from fixtures.posthorn_node import ROOT, wait_until
 from fixtures.run_tests import run_tests
 
 from cluster_nodes import CHEAP_HASH
@@ -22,6 +23,14 @@ class BuiltInPolicyTest(unittest.TestCase):
         for words in ("user", "add"), ("setup",):
             refused = self.site.run(*words, "carol@example.org", "--password-stdin", stdin="Summer2027!!\n", check=False)
             self.assertIn("easy to guess", refused.stderr)
+
+    def test_a_policy_that_has_a_key_has_the_default_that_the_manual_gives_for_both(self) -> None:
+        manual = pathlib.Path(ROOT, "docs/reference/configuration.md").read_text()
+        policy = self.site.call("policy.show")["effective"]
+        self.assertEqual(policy["from_check"], "on")
+        self.assertIn(f"`--recipients-per-hour` | {policy['mails_per_hour']} and {policy['recipients_per_hour']} |", manual)
+        for name in ("mails_per_hour", "recipients_per_hour"):
+            self.assertIn(f"| `submission.{name}` | number | `{policy[name]}` |", manual)
 
     def test_an_existing_weak_password_keeps_working(self):
         self.site.call("user.restore", address="dave@example.org", password_hash=CHEAP_HASH)
