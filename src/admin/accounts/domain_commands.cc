@@ -27,6 +27,7 @@
 #include "admin/operations/addresses.h"
 #include "admin/queue/queue_walk.h"
 #include "base/random.h"
+#include "deliver/signing/key_ring.h"
 
 namespace admin {
 namespace {
@@ -123,7 +124,7 @@ bool WaitsForDomain(const std::string& name, const queue::QueuedMail& mail) {
 
 Answer AddDomain(const AccountParts* parts, op::DomainAdd request) {
   ASSIGN_OR_CO_RETURN(const std::string name, NewDomainName(request.domain));
-  const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  async::TaskLock::Held held = co_await parts->site->changes->Take();
   CO_RETURN_IF_ERROR(CheckIsNotBeingRenamed(parts, name));
   const std::shared_ptr<const routing::AddressBook> book = parts->site->addresses();
   if (book->IsOwnDomain(name) || book->IsRelayDomain(book->TargetOf(name))) {
@@ -140,6 +141,9 @@ Answer AddDomain(const AccountParts* parts, op::DomainAdd request) {
   ASSIGN_OR_CO_RETURN(std::vector<store::ValueChange> changes, co_await PlanIdentity(parts, name));
   changes.insert(changes.end(), {accounts::NewStamp(accounts::DomainStamp::kKey), accounts::PutRow(name, domain)});
   CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, std::move(changes)));
+  held.reset();
+  // The domain is served also without a key, and dkim.list names it then.
+  base::Ignore(co_await parts->signing_keys->AddFirstKey(name));
   co_return DomainJson(parts, name, domain);
 }
 
@@ -188,6 +192,9 @@ Answer RemoveDomain(const AccountParts* parts, op::DomainRemove request) {
   const bool is_former = accounts::IsFormerDomain(parts->mail()->site_table(), name);
   ASSIGN_OR_CO_RETURN(const accounts::ScopeChanges ended, co_await accounts::EndDomain(parts->site, name));
   base::Ignore(co_await ForgetDomainStatistics(parts, name));  // They expire, and domain.add does it again.
+  // A key that has signed stays, because a server can send for a domain that it does not receive for.
+  if (const auto unused = parts->signing_keys->ProvisionalKeyOf(name))
+    base::Ignore(co_await parts->signing_keys->Remove(name, unused->key.selector));
   held.reset();
   // A grant to "@name" must not wait for the next domain of that name. The coordinator tries again.
   base::Ignore(co_await accounts::SyncGroupRights(parts->site));

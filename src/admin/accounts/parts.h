@@ -29,6 +29,9 @@ class Collections;
 namespace console {
 class Activity;
 }
+namespace deliver {
+class KeyRing;
+}
 namespace migration {
 class Migrator;
 }
@@ -47,6 +50,7 @@ struct AccountParts {
   collections::Collections* collections = nullptr;
   const scheduling::World* scheduling = nullptr;
   accounts::AuditLog* audit = nullptr;
+  deliver::KeyRing* signing_keys = nullptr;
 
   gateway::Client* mail() const { return site->mail; }
 };

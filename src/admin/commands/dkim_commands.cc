@@ -89,37 +89,58 @@ Answer ListKeys(const NodeParts* parts, op::DkimList request) {
   co_return json::object{{"keys", std::move(keys)}, {"without_key", std::move(without)}};
 }
 
+// Returns the keys to create for a domain that has the keys `there`.
+std::vector<deliver::NewKey> WantedKeys(const std::string& domain, const op::DkimAdd& request,
+                                        const std::vector<KeyReport>& there) {
+  if (!request.key.empty())
+    return {{.domain = domain, .selector = request.selector, .pem = request.key, .signs_now = request.now}};
+  const auto is_there = [&there](KeyType type) {
+    return std::ranges::any_of(there, [type](const KeyReport& report) { return report.key.key.type() == type; });
+  };
+  std::vector<deliver::NewKey> wanted;
+  if (!is_there(KeyType::kRsa)) {
+    wanted.push_back({.domain = domain, .selector = request.selector, .signs_now = request.now});
+  }
+  if (request.ed25519 && !is_there(KeyType::kEd25519)) {
+    const bool is_second =
+        !request.selector.empty() && (!wanted.empty() || there.front().key.selector == request.selector);
+    wanted.push_back({.domain = domain,
+                      .type = KeyType::kEd25519,
+                      .selector = is_second ? request.selector + "e" : request.selector,
+                      .signs_now = request.now});
+  }
+  return wanted;
+}
+
+// Scripts run this after domain.add, whose provisional key must not be in their way. That key is the answer, unless the
+// request names another selector or imports an RSA key, which then takes its place.
 Answer AddKey(const NodeParts* parts, op::DkimAdd request) {
   ASSIGN_OR_CO_RETURN(const std::string domain, KeyDomain(request.domain, true));
-  const std::vector<KeyReport> there = parts->signing_keys->List(domain);
-  std::vector<deliver::NewKey> wanted;
-  if (!request.key.empty()) {
-    wanted.push_back({.domain = domain, .selector = request.selector, .pem = request.key, .signs_now = request.now});
-  } else {
-    const auto is_there = [&there](KeyType type) {
-      return std::ranges::any_of(there, [type](const KeyReport& report) { return report.key.key.type() == type; });
-    };
-    if (!is_there(KeyType::kRsa)) {
-      wanted.push_back({.domain = domain, .selector = request.selector, .signs_now = request.now});
-    }
-    if (request.ed25519 && !is_there(KeyType::kEd25519)) {
-      const bool is_second = !wanted.empty() && !request.selector.empty();
-      wanted.push_back({.domain = domain,
-                        .type = KeyType::kEd25519,
-                        .selector = is_second ? request.selector + "e" : request.selector,
-                        .signs_now = request.now});
-    }
-  }
-  if (wanted.empty()) {
+  deliver::KeyRing* const ring = parts->signing_keys;
+  const std::optional<KeyReport> provisional = ring->ProvisionalKeyOf(domain);
+  const bool keeps_it =
+      provisional && request.key.empty() && (request.selector.empty() || request.selector == provisional->key.selector);
+  const std::vector<KeyReport> there = provisional && !keeps_it ? std::vector<KeyReport>() : ring->List(domain);
+  std::vector<deliver::NewKey> wanted = WantedKeys(domain, request, there);
+  if (wanted.empty() && !keeps_it) {
     co_return Error(Errc::kExists, fmt::format("{} has a key already: {}; `posthorn dkim roll {}` rotates it", domain,
                                                there.front().key.selector, domain));
   }
-  json::array made;
-  for (deliver::NewKey& one : wanted) {
-    ASSIGN_OR_CO_RETURN(const KeyReport report, co_await parts->signing_keys->Add(std::move(one)));
-    made.push_back(ToJson(report, true));
+  json::array keys;
+  if (keeps_it) {
+    KeyReport kept = there.front();
+    if (request.now) {
+      ASSIGN_OR_CO_RETURN(kept, co_await ring->SignNow(kept.key));
+    }
+    keys.push_back(ToJson(kept));
   }
-  co_return json::object{{"keys", std::move(made)}};
+  for (deliver::NewKey& one : wanted) {
+    ASSIGN_OR_CO_RETURN(const KeyReport report, co_await ring->Add(std::move(one)));
+    keys.push_back(ToJson(report, true));
+    if (provisional && report.key.key.type() == KeyType::kRsa)
+      CO_RETURN_IF_ERROR(co_await ring->Remove(domain, provisional->key.selector));
+  }
+  co_return json::object{{"keys", std::move(keys)}};
 }
 
 // Makes the key that follows, of each type that signs now.

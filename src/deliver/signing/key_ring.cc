@@ -18,6 +18,16 @@ using filter::sender::DkimSigner;
 using filter::sender::KeyType;
 using filter::sender::SigningKey;
 
+namespace {
+
+std::string SelectorOfDay(base::WallTime time, KeyType type) {
+  const std::chrono::year_month_day day(std::chrono::floor<std::chrono::days>(time));
+  return fmt::format("ph{:04}{:02}{:02}{}", static_cast<int>(day.year()), static_cast<unsigned>(day.month()),
+                     static_cast<unsigned>(day.day()), type == KeyType::kEd25519 ? "e" : "");
+}
+
+}  // namespace
+
 KeyRing::KeyRing(World world) : world_(std::move(world)), background_(world_.executor, "signing keys") {}
 
 Result<> KeyRing::Hold(DomainKey key) {
@@ -114,10 +124,7 @@ std::vector<KeyReport> KeyRing::List(std::string_view domain) const {
 // ---- Changes ----
 
 std::string KeyRing::FreeSelector(const NewKey& wanted) const {
-  const std::chrono::year_month_day day(std::chrono::floor<std::chrono::days>(world_.clock->WallNow()));
-  const std::string first =
-      fmt::format("ph{:04}{:02}{:02}{}", static_cast<int>(day.year()), static_cast<unsigned>(day.month()),
-                  static_cast<unsigned>(day.day()), wanted.type == KeyType::kEd25519 ? "e" : "");
+  const std::string first = SelectorOfDay(world_.clock->WallNow(), wanted.type);
   std::string selector = first;
   for (int i = 2; keys_.contains({wanted.domain, selector}); ++i) selector = fmt::format("{}-{}", first, i);
   return selector;
@@ -152,6 +159,29 @@ async::Task<Result<KeyReport>> KeyRing::Add(NewKey wanted) {
   }
   const auto held = keys_.find(name);
   if (held == keys_.end()) co_return Error(Errc::kNotFound, "the key was removed at once");
+  co_return ReportOn(held->second);
+}
+
+async::Task<Result<>> KeyRing::AddFirstKey(std::string domain) {
+  if (!List(domain).empty() || !SignersOf(domain).empty()) co_return Result<>();
+  CO_RETURN_IF_ERROR(co_await Add({.domain = std::move(domain)}));
+  co_return Result<>();
+}
+
+std::optional<KeyReport> KeyRing::ProvisionalKeyOf(std::string_view domain) const {
+  const std::vector<KeyReport> reports = List(domain);
+  if (reports.size() != 1) return std::nullopt;
+  const DomainKey& key = reports.front().key;
+  const bool is_provisional = !key.signs_since.has_value() && key.key.type() == KeyType::kRsa &&
+                              key.selector == SelectorOfDay(key.made, KeyType::kRsa);
+  return is_provisional ? std::optional(reports.front()) : std::nullopt;
+}
+
+async::Task<Result<KeyReport>> KeyRing::SignNow(DomainKey key) {
+  const Name name(key.domain, key.selector);
+  CO_RETURN_IF_ERROR(co_await BeginToSign(std::move(key)));
+  const auto held = keys_.find(name);
+  if (held == keys_.end()) co_return Error(Errc::kNotFound, "the key was removed meanwhile");
   co_return ReportOn(held->second);
 }
 

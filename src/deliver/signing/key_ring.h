@@ -100,6 +100,14 @@ class KeyRing {
   std::vector<KeyReport> List(std::string_view domain) const;
   // Errors: kInvalid (the domain, the selector or the PEM), kExists (the selector), those of the store.
   async::Task<base::Result<KeyReport>> Add(NewKey wanted);
+  // Creates a key that waits for its record, unless the domain has one or a domain above signs for it. Errors: as
+  // Add().
+  async::Task<base::Result<>> AddFirstKey(std::string domain);
+  // Returns the domain's only key if it is still as AddFirstKey() makes one: RSA, named by its day, and never used. No
+  // mail depends on such a key, so the operator's own choice may take its place.
+  std::optional<KeyReport> ProvisionalKeyOf(std::string_view domain) const;
+  // Lets a key sign without a look at the DNS. Errors: kNotFound, those of the store.
+  async::Task<base::Result<KeyReport>> SignNow(DomainKey key);
   // kNotFound.
   async::Task<base::Result<>> Remove(std::string domain, std::string selector);
   // Asks the DNS now: keys whose records are there sign from now on, and old ones without a record are forgotten after

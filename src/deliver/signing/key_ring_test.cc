@@ -60,6 +60,19 @@ class KeyRingTest : public testing::Test {
 
 using Selectors = std::vector<std::string>;
 
+TEST_F(KeyRingTest, AFirstKeyIsProvisionalUntilItSigns) {
+  node_.Do(ring_->AddFirstKey("example.org"));
+  node_.Do(ring_->AddFirstKey("example.org"));
+  const KeyReport first = ring_->ProvisionalKeyOf("example.org").value();
+  EXPECT_EQ(SignersOf("example.org"), Selectors());
+  EXPECT_EQ(node_.Do(ring_->SignNow(first.key)).state, KeyState::kSigning);
+  EXPECT_FALSE(ring_->ProvisionalKeyOf("example.org"));
+  node_.Do(ring_->AddFirstKey("news.example.org"));
+  EXPECT_TRUE(ring_->List("news.example.org").empty()) << "the domain above signs";
+  Add({.domain = "example.net", .selector = "mine"});
+  EXPECT_FALSE(ring_->ProvisionalKeyOf("example.net")) << "the operator has named it";
+}
+
 TEST_F(KeyRingTest, AKeySignsFromTheMomentThatTheDnsHasItsRecord) {
   EXPECT_TRUE(ring_->is_empty());
   const KeyReport made = Add({.domain = "example.org"});

@@ -288,6 +288,7 @@ void AccountService::AddCommands() {
   command_parts_.collections = parts_->collections.get();
   command_parts_.scheduling = parts_->scheduling.get();
   command_parts_.audit = &audit_;
+  command_parts_.signing_keys = parts_->signing_keys.get();
   admin::AddForwardingCommands(&command_parts_, table);
   admin::AddSendAsCommands(&command_parts_, table);
   admin::AddDomainCommands(&command_parts_, table);

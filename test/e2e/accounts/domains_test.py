@@ -135,7 +135,7 @@ class DomainTest(DomainCase):
         self.assertIn("accounts: 3; aliases: 3; lists: 1; roles: 1; tokens: 1",
                       self.posthorn("domain", "rename", "example.test", "new.test", "--dry-run"))
         said = self.posthorn("domain", "rename", "example.test", "new.test", "--yes")
-        self.assertRegex(said, r"(?s)renamed example.test to new.test.*dkim add new.test.*mail\.domains")
+        self.assertRegex(said, r"(?s)renamed example.test to new.test.*DMARC records of new.test.*mail\.domains")
 
         self.assertEqual([self.domain("new.test")[name] for name in ("id", "accounts", "accounts_max")], [first, 3, 3])
         self.assertNotEqual(self.domain("example.test")["id"], first)

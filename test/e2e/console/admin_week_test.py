@@ -37,8 +37,6 @@ class AdminWeekTest(ConsoleCase):
         self.go("Domains")
         self.do_dialog("Add a domain", {"Domain": "Shop.test"}, "Create")
         self.see("shop.test", "h1")
-        self.settle()  # The DNS records come late and move the button.
-        self.press("Create a key")
         self.see("_domainkey.shop.test")
         self.go("Overview")
         self.see("Fix the DNS records of shop.test: ")

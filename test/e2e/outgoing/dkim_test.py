@@ -130,6 +130,31 @@ class DkimTest(unittest.TestCase):
         self.node.start()
         self.assertEqual(self.signers(), before)
 
+    def test_a_new_domain_has_a_key_that_is_in_the_way_of_no_script(self) -> None:
+        self.node.start()
+
+        def keys_of(domain: str) -> list[tuple[str, str]]:
+            return sorted((key["selector"], key["state"]) for key in self.node.call("dkim.list", domain=domain)["keys"])
+
+        self.assertIn("added a.test, with a DKIM key", self.node.run("domain", "add", "a.test").stdout)
+        (first,) = self.dkim()
+        self.assertEqual((first["state"], self.dkim("add", "a.test")[0]["record"]), ("waiting", first["record"]))
+        now = self.dkim("add", "a.test", "--now", "--ed25519")
+        self.assertEqual((now[0]["record"], [key["state"] for key in now]), (first["record"], ["signing", "signing"]))
+
+        for domain in ("b.test", "c.test", "d.test"):
+            self.node.call("domain.add", domain=domain)
+        self.dkim("add", "b.test", "--selector", "s1")
+        self.assertEqual(keys_of("b.test"), [("s1", "waiting")])
+        pem = os.path.join(self.node.folder, "own.pem")
+        subprocess.run(["openssl", "genpkey", "-quiet", "-algorithm", "rsa", "-out", pem], check=True)
+        self.dkim("add", "c.test", "--key", pem, "--selector", "mail", "--now")
+        self.assertEqual(keys_of("c.test"), [("mail", "signing")])
+        self.assertEqual(len(keys_of("d.test")), 1)
+        for domain in ("c.test", "d.test"):
+            self.node.run("domain", "remove", domain)
+        self.assertEqual((keys_of("c.test"), keys_of("d.test")), ([("mail", "signing")], []))
+
     def test_what_is_printed_can_be_pasted_and_holds_no_secret(self):
         self.node.start()
         done = self.node.run("dkim", "add", "example.test", "--selector", "s1")

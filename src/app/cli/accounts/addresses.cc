@@ -21,6 +21,17 @@ namespace {
 namespace json = boost::json;
 using enum CommandOption::Kind;
 
+// The coordinator creates no key if it runs an older release.
+base::Result<> AddDomainAndTellOfKey(CommandCall* call) {
+  ASSIGN_OR_RETURN(const json::object added, call->Call());
+  if (call->PrintsJson(added)) return {};
+  const std::string domain = TextOf(added, "domain");
+  const json::object keys = call->Call("dkim.list", {{"domain", domain}}).value_or(json::object());
+  const std::string add_key = TextsOf(keys, "without_key").empty() ? "" : "`posthorn dkim add " + domain + "`, then ";
+  return call->Report(added, fmt::format("added {}{}\nnext: {}`posthorn dns` for its DNS records", domain,
+                                         RowsOf(keys, "keys").empty() ? "" : ", with a DKIM key", add_key));
+}
+
 // Empty unless the address has the form of a pattern.
 std::string PatternCell(const json::object& alias, std::string_view name) {
   if (!alias.contains(name)) return {};
@@ -56,7 +67,7 @@ Subcommand DomainSubcommand() {
       {"archive", "archive"}};
   return Group("domain", "Manage domains, with their defaults and limits", {
       {"add", Of<op::DomainAdd>(), {"example.org --quota 5GiB", "example.net --alias-of example.org"},
-       Say("added {domain}\nnext: `posthorn dkim add {domain}`, then `posthorn dns` for its DNS records")},
+       AddDomainAndTellOfKey},
       {"set", Of<op::DomainSet>(), {"example.org --accounts-max 200 --archive archive@example.org"}, Show(shown)},
       {"show", Of<op::DomainShow>(), {"example.org"}, Show(shown)},
       {"list", Of<op::DomainList>(), {""}, Table("domains", {{"DOMAIN", "domain"}, {"COMES FROM", "source"},

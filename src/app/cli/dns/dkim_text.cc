@@ -64,7 +64,7 @@ std::string NewKeyText(const json::object& key, std::string_view command) {
   std::string text =
       FlagOf(key, "new")
           ? WrapParagraph(fmt::format("{} has a new {} key, {}.", domain, TypeText(key), selector))
-          : WrapParagraph(fmt::format("{} has a {} key that waits already, {}.", domain, TypeText(key), selector));
+          : WrapParagraph(fmt::format("{} has its {} key already, {}.", domain, TypeText(key), selector));
   text += "Put this TXT record into the DNS. " + KeyRecordText(key);
   if (is_signing) {
     return text +
