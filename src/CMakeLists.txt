@@ -104,7 +104,7 @@ posthorn_module(admin COLD SUBFOLDERS control operations commands accounts steps
   DEPS posthorn_cluster_member posthorn_pop3_proto posthorn_auth posthorn_net_http posthorn_queue posthorn_store posthorn_history posthorn_deliver posthorn_filter
   posthorn_budget posthorn_campaign posthorn_retention posthorn_record_migrations posthorn_migration posthorn_console posthorn_scheduling Boost::json)
 include(${CMAKE_SOURCE_DIR}/cmake/console.cmake)
-posthorn_module(node COLD SUBFOLDERS config config/keys accounts backup console addresses dns sessions filter health jmap dav outgoing public tls storage sieve cluster cluster/shared_config
+posthorn_module(node COLD SUBFOLDERS config config/keys accounts backup console addresses dns sessions filter health jmap dav outgoing public safety tls storage sieve cluster cluster/shared_config
   HOT_FILES cluster/mail_router.cc sessions/session_starts.cc
   DEPS posthorn_admin posthorn_front posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage posthorn_backup
   posthorn_replog_index posthorn_campaign posthorn_discovery posthorn_acme posthorn_managesieve_server

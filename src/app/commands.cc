@@ -100,6 +100,7 @@ std::vector<TopTopic> TopTopics() {
         {"domain", ByTable<DomainSubcommand>},
         {"dns", ByTable<DnsSubcommand>},
         {"dkim", ByTable<DkimSubcommand>},
+        {"safety", ByTable<SafetySubcommand>},
         {"acme", ByTable<AcmeSubcommand>},
         {"tls-reports", ByTable<TlsReportsSubcommand>},
         {"cluster", ByTable<ClusterSubcommand>}}},

@@ -110,4 +110,10 @@ Task<Result<>> ReportReader::ReadMail(store::MailboxId folder, store::MessageSta
   co_return Result<>();
 }
 
+Task<Result<DayReports>> SumOfReports(const accounts::Site* site, std::string domain, std::uint32_t days) {
+  // A report of today may end at midnight, which is tomorrow.
+  const std::uint32_t tomorrow = DayOf(site->clock->WallNow()) + 1;
+  return SumOfDays<DayReports>(site->mail, {std::move(domain)}, tomorrow - days, tomorrow);
+}
+
 }  // namespace console

@@ -34,4 +34,7 @@ class ReportReader {
   std::map<store::MailboxId, std::uint32_t> next_uids_;
 };
 
+// Returns the sum of the reports about the domain's last `days`, as far as they have been read.
+async::Task<base::Result<DayReports>> SumOfReports(const accounts::Site* site, std::string domain, std::uint32_t days);
+
 }  // namespace console

@@ -15,6 +15,7 @@
 #include "admin/operations/node.h"
 #include "admin/operations/queue.h"
 #include "console/day_rows.h"
+#include "console/report_reader.h"
 #include "console/reports.h"
 #include "deliver/tls_policy/received_reports.h"
 
@@ -109,9 +110,7 @@ Answer StatisticsCommands::ShowReasons(op::StatisticsReasons request) const {
 Answer StatisticsCommands::ShowReports(op::ReportsShow request) const {
   ASSIGN_OR_CO_RETURN(const std::string domain, CanonicalDomainName(request.domain));
   CO_RETURN_IF_ERROR(co_await world_.read_reports(domain));
-  // A report of today may end at midnight, which is tomorrow.
-  ASSIGN_OR_CO_RETURN(const auto sum, co_await console::SumOfDays<console::DayReports>(
-                                          world_.parts->mail(), {domain}, Today() + 1 - request.days, Today() + 1));
+  ASSIGN_OR_CO_RETURN(const auto sum, co_await console::SumOfReports(world_.parts->site, domain, request.days));
   json::array sources;
   for (const filter::sender::ReportedSource& source : sum.sources) sources.push_back(ToJson(source));
   json::array tls;

@@ -32,6 +32,7 @@ Subcommand ScheduledSubcommand();
 Subcommand QueueSubcommand();
 Subcommand ReloadSubcommand();
 Subcommand RoleSubcommand();
+Subcommand SafetySubcommand();
 Subcommand SearchSubcommand();
 Subcommand SendAsSubcommand();
 Subcommand SieveSubcommand();

@@ -18,6 +18,7 @@
 #include "node/console/site_commands.h"
 #include "node/node_parts.h"
 #include "node/public/public_site.h"
+#include "node/safety/safety_commands.h"
 
 namespace node {
 
@@ -60,6 +61,7 @@ void ConsoleService::AddCommands() {
   admin::AddPeopleCommands(&people_parts_, table);
   admin::AddBulkCommands(accounts, table);
   AddSiteCommands(parts_);
+  AddSafetyCommands(parts_, std::bind_front(&ConsoleService::ReadReports, this));
 }
 
 void ConsoleService::Start() {

@@ -46,7 +46,7 @@ async::Task<Spf> SpfOfClient(net::Resolver* resolver, const NodeConfig* config, 
 }
 
 DnsFinding JudgeSpfResult(const Spf& spf, std::string found, std::string_view remedy) {
-  if (spf.state == Spf::State::kTempError) return {State::kUnknown, spf.detail, {}};
+  if (spf.state == Spf::State::kTempError) return DnsFinding::Unanswered(spf.detail);
   const bool is_broken = spf.state == Spf::State::kPermError;
   return {State::kOther, std::move(found),
           fmt::format("receivers get {}: {}{}", ToString(spf.state), spf.detail, is_broken ? "" : remedy)};
@@ -56,11 +56,12 @@ DnsFinding JudgeSpfResult(const Spf& spf, std::string found, std::string_view re
 async::Task<DnsFinding> CheckInheritedDmarc(net::Resolver* resolver, DnsRecord needed, std::string domain) {
   sender::DmarcTree tree(resolver);
   const auto above = co_await tree.Walk(domain);
-  if (!above) co_return DnsFinding{State::kUnknown, above.error().message(), {}};
+  if (!above) co_return DnsFinding::Unanswered(above.error().message());
   const sender::PublishedRecord* const parent = sender::RecordFor(domain, *above);
   if (parent == nullptr || parent->record.is_void) co_return JudgeDnsAnswer(needed, net::DnsAnswer());
   const auto policy = sender::PolicyFor(parent->record, sender::Place::kBelow);
-  co_return DnsFinding{State::kOk, fmt::format("the policy of {} applies: {}", parent->domain, ToString(policy)), {}};
+  co_return DnsFinding{.found = fmt::format("the policy of {} applies: {}", parent->domain, ToString(policy)),
+                       .dmarc = AppliedDmarc{policy}};
 }
 
 async::Task<std::string> AdviceOnDmarcReports(net::Resolver* resolver, std::string domain, std::string reports_to) {
@@ -115,8 +116,11 @@ async::Task<DnsFinding> CheckDmarcRecords(net::Resolver* resolver, DnsRecord nee
                          "receivers apply no policy: it needs p=, and p=, sp= and np= must be none, quarantine or "
                          "reject, with semicolons between the tags"};
   }
-  std::string advice = co_await AdviceOnDmarcReports(resolver, domain, sender::ParseDmarcRecord(found)->reports_to);
-  co_return DnsFinding{State::kOk, found, std::move(advice)};
+  const sender::DmarcRecord record = sender::ParseDmarcRecord(found).value_or(sender::DmarcRecord());
+  std::string advice = co_await AdviceOnDmarcReports(resolver, domain, record.reports_to);
+  co_return DnsFinding{.found = found,
+                       .advice = std::move(advice),
+                       .dmarc = AppliedDmarc{sender::PolicyFor(record, sender::Place::kSame), found}};
 }
 
 }  // namespace node

@@ -124,6 +124,15 @@ TEST_F(DnsCheckTest, LetsASubdomainInheritDmarc) {
   const DnsFinding finding = Check({Purpose::kDmarc, "_dmarc.sub.a.test", DnsType::kTxt, "v=DMARC1; p=none"}, dns_);
   EXPECT_EQ(finding.state, State::kOk);
   EXPECT_EQ(finding.found, "the policy of a.test applies: quarantine");
+  EXPECT_EQ(finding.dmarc.value_or(AppliedDmarc()).policy, filter::sender::Dmarc::Policy::kQuarantine);
+}
+
+TEST_F(DnsCheckTest, TakesADmarcPolicyInTestModeForTheMilderOne) {
+  dns_.Add("_dmarc.a.test", DnsType::kTxt, net::EncodeTxt("v=DMARC1; p=reject; t=y"));
+  const DnsFinding finding = Check({Purpose::kDmarc, "_dmarc.a.test", DnsType::kTxt, "v=DMARC1; p=none"}, dns_);
+  const AppliedDmarc applied = finding.dmarc.value_or(AppliedDmarc());
+  EXPECT_EQ(applied.policy, filter::sender::Dmarc::Policy::kQuarantine);
+  EXPECT_EQ(applied.record, "v=DMARC1; p=reject; t=y");
 }
 
 TEST_F(DnsCheckTest, WantsOurDkimKeyAndNoOtherRecord) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
@@ -60,12 +61,7 @@ DnsRecord MxOf(const NodeConfig& config, const std::string& domain) {
 
 void AddDomain(const NodeConfig& config, const discovery::Site& site, const std::string& domain,
                std::vector<DnsRecord>* records) {
-  records->push_back(MxOf(config, domain));
-  records->push_back({.purpose = Purpose::kSpf, .name = domain, .type = DnsType::kTxt, .value = "v=spf1 mx -all"});
-  records->push_back({.purpose = Purpose::kDmarc,
-                      .name = "_dmarc." + domain,
-                      .type = DnsType::kTxt,
-                      .value = "v=DMARC1; p=none; rua=mailto:postmaster@" + domain});
+  std::ranges::move(MailRecordsOf(config, domain, /*is_relayed=*/false), std::back_inserter(*records));
   AddMailPrograms(config, site, domain, records);
 }
 
@@ -166,6 +162,16 @@ std::vector<DnsRecord> NeededDnsRecords(const NodeConfig& config, const std::vec
   return records;
 }
 
+std::vector<DnsRecord> MailRecordsOf(const NodeConfig& config, const std::string& domain, bool is_relayed) {
+  if (is_relayed) return {MxOf(config, domain)};
+  return {MxOf(config, domain),
+          {.purpose = Purpose::kSpf, .name = domain, .type = DnsType::kTxt, .value = "v=spf1 mx -all"},
+          {.purpose = Purpose::kDmarc,
+           .name = "_dmarc." + domain,
+           .type = DnsType::kTxt,
+           .value = "v=DMARC1; p=none; rua=mailto:postmaster@" + domain}};
+}
+
 std::vector<DnsRecord> PublicDnsRecords(const NodeConfig& config) {
   std::vector<DnsRecord> records;
   if (!ServesSite(config)) return records;
@@ -257,6 +263,15 @@ std::vector<std::string> PublicAddresses(const NodeConfig& config, const std::ve
   return addresses;
 }
 
+std::vector<std::string> AddressesToName(std::vector<std::string> known, const DnsRecord& host,
+                                         const base::Result<net::DnsAnswer>& answer) {
+  if (!known.empty() || !answer) return known;
+  for (const std::string& rdata : answer->records) {
+    if (auto ip = net::ParseIp(host.type, rdata)) known.push_back(*std::move(ip));
+  }
+  return known;
+}
+
 std::optional<std::uint16_t> PublicPort(const std::vector<std::string>& listen) {
   for (const std::string& text : listen) {
     const auto address = ParseListenAddress(text);
@@ -284,7 +299,7 @@ DnsFinding JudgeDnsAnswer(const DnsRecord& needed, const base::Result<net::DnsAn
     // The resolver begins with what was asked, which whoever reads the finding knows.
     const std::string asked = fmt::format("{} of {}: ", net::ToString(needed.type), needed.name);
     const std::string& why = answer.error().message();
-    return {State::kUnknown, why.starts_with(asked) ? why.substr(asked.size()) : why, {}};
+    return DnsFinding::Unanswered(why.starts_with(asked) ? why.substr(asked.size()) : why);
   }
   std::vector<std::string> there;
   for (const std::string& rdata : answer->records) {

@@ -5,9 +5,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
+#include "filter/sender/dmarc/dmarc_result.h"
 #include "net/resolver.h"
 #include "node/config/config.h"
 
@@ -40,6 +42,8 @@ std::string_view CommonName(const DnsRecord& record);
 // In the order in which they are best made. `addresses` are those by which others know this machine; empty where none
 // is known, as behind a router.
 std::vector<DnsRecord> NeededDnsRecords(const NodeConfig& config, const std::vector<std::string>& addresses);
+// Returns the MX, SPF and DMARC records of one domain, or only the MX record if the domain's mail is relayed.
+std::vector<DnsRecord> MailRecordsOf(const NodeConfig& config, const std::string& domain, bool is_relayed);
 // Those that lead to the public listener; none without it. All are optional. A node that has no MTA-STS policy has
 // kSts records without a value, since one that is published all the same must be checked.
 std::vector<DnsRecord> PublicDnsRecords(const NodeConfig& config);
@@ -66,6 +70,10 @@ bool HasUseForKey(const NodeConfig& config, const std::string& domain);
 // Those of a machine's addresses that others on the Internet can know, and that mail leaves from.
 std::vector<std::string> PublicAddresses(const NodeConfig& config, const std::vector<std::string>& of_machine);
 
+// Returns the addresses whose PTR records others look up: the known ones, or else those in the answer for `host`.
+std::vector<std::string> AddressesToName(std::vector<std::string> known, const DnsRecord& host,
+                                         const base::Result<net::DnsAnswer>& answer);
+
 // The port of the first of these addresses that others can reach; nothing: none does.
 std::optional<std::uint16_t> PublicPort(const std::vector<std::string>& listen);
 
@@ -74,17 +82,27 @@ std::string SmarthostOf(const NodeConfig& config);
 // What the SPF record of NeededDnsRecords() lacks, and only the operator can add. Empty: nothing.
 std::string SpfAdviceOf(const NodeConfig& config);
 
+// The DMARC policy that receivers apply to a domain.
+struct AppliedDmarc {
+  filter::sender::Dmarc::Policy policy = filter::sender::Dmarc::Policy::kNone;
+  std::string record{};  // Empty: the policy is that of a parent domain.
+};
+
 // What the DNS has in a record's place. The texts are for people and may hold bytes of strangers.
 struct DnsFinding {
   enum class State : std::uint8_t {
     kOk,
     kMissing,
     kOther,    // Something else stands there.
-    kUnknown,  // The DNS did not answer.
+    kUnknown,  // The DNS did not answer, or the record cannot be judged from here.
   };
   State state = State::kOk;
-  std::string found;   // What is there; with kUnknown, why there was no answer.
-  std::string advice;  // What to do; empty: nothing. With kOk: what could be better.
+  std::string found;                    // What is there; with kUnknown, why there was no answer.
+  std::string advice;                   // What to do; empty: nothing. With kOk: what could be better.
+  bool is_unanswered = false;           // With kUnknown: the DNS did not answer.
+  std::optional<AppliedDmarc> dmarc{};  // Set for a DMARC record that is kOk.
+
+  static DnsFinding Unanswered(std::string why) { return {State::kUnknown, std::move(why), {}, true}; }
 };
 // Compares values only: kOk if one of the answer's equals the needed one. For what others make of MX, SPF, DMARC, DKIM
 // and TLSA records see dns_check.h.

@@ -210,6 +210,7 @@ REQUESTS = [
     Request("GET", "/withdrawals/{id}/copies", DOMAIN_ADMIN),
     Request("POST", "/withdrawals/{id}/undo", DOMAIN_ADMIN),
     Request("DELETE", "/withdrawals/{id}", DOMAIN_ADMIN),
+    Request("GET", "/safety", DOMAIN_ADMIN, {"domains": ["{domain}"]}),
     Request("GET", "/statistics/day", HELPDESK, {"domains": ["{domain}"]}),
     Request("GET", "/statistics/reasons", HELPDESK, {"domains": ["{domain}"]}),
     Request("GET", "/filter/model", ADMIN),

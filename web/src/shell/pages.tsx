@@ -21,6 +21,7 @@ import { QueuePage } from "../admin/queue";
 import { RemovedPage } from "../admin/removed";
 import { ReportsPage } from "../admin/reports";
 import { RetentionPage } from "../admin/retention";
+import { SafetyPage } from "../admin/safety";
 import { SettingsPage } from "../admin/settings";
 import { SpacePage } from "../admin/space";
 import { TeamPage, TeamsPage } from "../admin/teams";
@@ -73,6 +74,7 @@ const ADMIN_PAGES: AdminPage[] = [
   { name: "filter", group: "mail", icon: "filter", role: "helpdesk", page: FilterPage },
   { name: "reports", group: "mail", icon: "chart", role: "helpdesk", page: ReportsPage },
 
+  { name: "safety", group: "security", icon: "warning", role: "domain-admin", page: SafetyPage },
   { name: "policies", group: "security", icon: "policy", role: "helpdesk", page: PoliciesPage },
   { name: "holds", group: "security", icon: "scales", role: "admin", page: HoldsPage, isAlsoFor: maySearch },
   { name: "retention", group: "security", icon: "clock", role: "admin", page: RetentionPage },

@@ -16,7 +16,6 @@
 #include "app/cli/subcommands.h"
 #include "app/cli/text.h"
 #include "mail/text/charset.h"
-#include "net/dns_rdata.h"
 #include "net/interface_addresses.h"
 #include "node/cluster/shared_config/shared_keys.h"
 #include "node/dns/dns_json.h"
@@ -45,16 +44,6 @@ std::string Title(const DnsRecord& record) {
 
 bool IsBad(const DnsFinding& finding) {
   return finding.state == State::kMissing || finding.state == State::kOther;
-}
-
-// Others look for the name of each address that mail comes from: those we know, else those that the DNS has for us.
-std::vector<std::string> AddressesToName(std::vector<std::string> known, const DnsRecord& host,
-                                         const base::Result<net::DnsAnswer>& answer) {
-  if (!known.empty() || !answer) return known;
-  for (const std::string& rdata : answer->records) {
-    if (auto ip = net::ParseIp(host.type, rdata)) known.push_back(*std::move(ip));
-  }
-  return known;
 }
 
 // None if the node does not run or is in no cluster.
@@ -113,7 +102,7 @@ void CheckDnsRecords(CommandCall* call, const node::NodeConfig& config, const st
     silence.advice = "check the network, and the servers in dns.servers or /etc/resolv.conf";
     return TellFinding(call, "all records", nullptr, silence);
   }
-  const std::vector<std::string> named = AddressesToName(addresses, records.front(), answers.front());
+  const std::vector<std::string> named = node::AddressesToName(addresses, records.front(), answers.front());
   const node::CheckedServer server{.config = &config,
                                    .addresses = named,
                                    .cluster_hosts = AskForClusterHosts(call->invocation),
