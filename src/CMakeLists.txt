@@ -100,7 +100,7 @@ posthorn_module(backup/repository DEPS posthorn_backup_target posthorn_async Pkg
 posthorn_module(backup SUBFOLDERS account cut take restore DEPS posthorn_backup_repository posthorn_salvage posthorn_replog_index posthorn_gateway
   posthorn_cluster_member posthorn_accounts PkgConfig::ZSTD Boost::json)
 posthorn_module(front SUBFOLDERS owners DEPS posthorn_smtp_server posthorn_cluster_member posthorn_directory)
-posthorn_module(admin COLD SUBFOLDERS control operations commands accounts steps identity migration api calendars lists compliance console cluster queue trace pages withdrawal
+posthorn_module(admin COLD SUBFOLDERS control operations commands accounts steps identity migration api calendars lists compliance console cluster findings queue trace pages withdrawal
   DEPS posthorn_cluster_member posthorn_pop3_proto posthorn_auth posthorn_net_http posthorn_queue posthorn_store posthorn_history posthorn_deliver posthorn_filter
   posthorn_budget posthorn_campaign posthorn_retention posthorn_record_migrations posthorn_migration posthorn_console posthorn_scheduling Boost::json)
 include(${CMAKE_SOURCE_DIR}/cmake/console.cmake)

@@ -53,15 +53,11 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
                .version = parts.version,
                .hostname = parts.hostname,
                .sessions = parts.sessions,
-               .warnings = parts.warnings,
-               .health = parts.health,
-               .lookups = parts.lookups,
-               .notes = parts.notes,
+               .assess = parts.assess,
                .serving = parts.serving,
                .space = parts.space,
                .backups = parts.backups,
-               .attachment_search = parts.attachment_search,
-               .cluster_status = parts.cluster_status}) {
+               .attachment_search = parts.attachment_search}) {
   parts_.users = &users_;
   users_.AddTo(&table_);
   mailboxes_.AddTo(&table_);

@@ -61,15 +61,11 @@ struct NodeParts {
   std::function<async::Task<base::Result<boost::json::object>>()> reload;
   // Sessions open now, by protocol: {"imap", 12}.
   std::function<std::vector<std::pair<std::string, std::uint64_t>>()> sessions;
-  StatusCommand::FindWarnings warnings{};
-  StatusCommand::FindWarnings health{};
-  StatusCommand::FindWarnings lookups{};
-  StatusCommand::FindWarnings notes{};
+  StatusCommand::Assess assess{};
   StatusCommand::FindServing serving{};
   StatusCommand::FindSpace space{};
   StatusCommand::FindBackups backups{};
   StatusCommand::FindAttachmentSearch attachment_search{};
-  StatusCommand::FindCluster cluster_status{};
   deliver::KeyRing* signing_keys = nullptr;  // Null: mail is not signed here.
   filter::Trainer* teacher = nullptr;        // Null: the filter learns nothing.
   QueueChanges::BeforeRelease before_release{};

@@ -391,6 +391,7 @@ base::Result<> LoadTls(Node::Parts* parts) {
 
 // From the outside in: no new work, then the log, then the volume.
 async::Task<base::Result<>> StopParts(Node::Parts* parts) {
+  if (parts->health) co_await parts->health->Stop();
   if (parts->backups) co_await parts->backups->Stop();
   if (parts->jmap) co_await parts->jmap->Stop();
   if (parts->console) co_await parts->console->Stop();

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdlib>
 #include <functional>
-#include <iterator>
 #include <memory>
 #include <string>
 #include <utility>
@@ -11,17 +10,13 @@
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
-#include <fmt/format.h>
 
-#include "accounts/alias_warnings.h"
 #include "accounts/aliases.h"
-#include "accounts/outbox.h"
 #include "admin/commands/dns_list_commands.h"
 #include "admin/control/forwarded_commands.h"
 #include "admin/control/json_values.h"
 #include "admin/node_metrics.h"
 #include "admin/pages/http_pages.h"
-#include "async/deadline.h"
 #include "front/home.h"
 #include "mail/address/address.h"
 #include "node/accounts/account_service.h"
@@ -29,7 +24,6 @@
 #include "node/backup/backup_notices.h"
 #include "node/backup/backup_service.h"
 #include "node/backup/restore_commands.h"
-#include "node/backup/set_aside_volumes.h"
 #include "node/backup/site_id.h"
 #include "node/backup/status_commands.h"
 #include "node/cluster/cluster.h"
@@ -44,12 +38,10 @@
 #include "node/dav/dav_service.h"
 #include "node/dns/dns_records.h"
 #include "node/filter/campaigns.h"
-#include "node/filter/dnsbl.h"
 #include "node/filter/filter_check.h"
 #include "node/filter/known_senders.h"
 #include "node/filter/mail_filter.h"
 #include "node/filter/recipient_checks.h"
-#include "node/health/external_filters.h"
 #include "node/health/health_checks.h"
 #include "node/health/process_metrics.h"
 #include "node/node_parts.h"
@@ -57,7 +49,6 @@
 #include "node/sieve/sieve_service.h"
 #include "node/storage/backup_commands.h"
 #include "node/storage/conversion.h"
-#include "node/storage/new_volume.h"
 #include "node/storage/search_index.h"
 #include "node/storage/space_meter.h"
 #include "node/storage/volume_growth.h"
@@ -107,78 +98,6 @@ bool IsBypassed(const Node::Parts* parts, const std::string& account) {
          std::ranges::count(expansion.destinations, account, &routing::Destination::account) == 0;
 }
 
-// The other warnings matter more when the site table has no leader, so they do not wait for one.
-async::Task<std::size_t> CountAccountsWithHeldMail(gateway::Client* mail) {
-  if (!mail->site_table().MayHave(accounts::HeldMailRow::kName)) co_return 0;
-  const auto held =
-      co_await async::WithDeadline(accounts::ListAccountsWithHeldMail(mail), std::chrono::milliseconds(500));
-  co_return held && *held ? (*held)->size() : 0;
-}
-
-std::vector<admin::StatusWarning> AsWarnings(std::vector<routing::Problem> problems) {
-  std::vector<admin::StatusWarning> warnings;
-  warnings.reserve(problems.size());
-  for (routing::Problem& problem : problems) warnings.push_back({std::move(problem.where), std::move(problem.text)});
-  return warnings;
-}
-
-async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* parts) {
-  std::vector<admin::StatusWarning> warnings;
-  if (co_await parts->join_gate->IsClosed()) {
-    const JoinGate::Reason reason = parts->join_gate->reason();
-    warnings.push_back({.key = reason == JoinGate::Reason::kNotInCluster ? "cluster.listen" : "data_folder",
-                        .text = parts->join_gate->why(),
-                        .is_critical = reason == JoinGate::Reason::kNoAccount});
-  } else if (ClusterLacksAccounts(*parts)) {
-    warnings.push_back({"cluster", std::string(kWhyClusterDefers)});
-  }
-  if (auto load = parts->load_watch->Warning()) warnings.push_back({"load", *std::move(load)});
-  for (std::string& text : ClusterWarnings(*parts)) warnings.push_back({"cluster", std::move(text)});
-  for (std::string& text : parts->acme->Warnings()) warnings.push_back({"acme", std::move(text)});
-  if (const auto failure = parts->search_index->Status().failure) {
-    warnings.push_back({"search.index", "mail is not being indexed, so searches get slower: " + failure->message()});
-  }
-  if (const auto failure = parts->search_index->documents()->Status().failure) {
-    warnings.push_back({"search.attachments", "searches miss attachments that are not being read: " + *failure});
-  }
-  if (const std::size_t held = co_await CountAccountsWithHeldMail(parts->mail.get()); held > 0) {
-    warnings.push_back(
-        {"jmap", fmt::format("accounts whose scheduled mail is held: {}; see `posthorn scheduled list`", held)});
-  }
-  const auto copies =
-      co_await parts->file_worker.Run([config = parts->config] { return DescribeSetAsideVolumes(config); });
-  if (copies && *copies) warnings.push_back({"restore", **copies});
-  std::ranges::move(AsWarnings(parts->accounts->Warnings()), std::back_inserter(warnings));
-  co_return warnings;
-}
-
-async::Task<std::vector<admin::StatusWarning>> LookupsForStatus(Node::Parts* parts) {
-  std::vector<admin::StatusWarning> warnings = AsWarnings(co_await FindWarnings(parts));
-  std::ranges::move(co_await FindSilentFilters(parts), std::back_inserter(warnings));
-  co_return warnings;
-}
-
-async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts) {
-  std::vector<admin::StatusWarning> notes;
-  if (parts->cluster->PassesOn()) {
-    notes.push_back({"cluster", TakesAsFront(*parts)
-                                    ? "this node serves its clients itself, while another node is the coordinator"
-                                    : "this node proxies its clients to the coordinator"});
-  }
-  if (auto risk = co_await FindSpaceRisk(parts); risk && !risk->needs_action) {
-    notes.push_back({"volume.path", std::move(risk->text)});
-  }
-  if (auto note = parts->masked_clients.Note()) notes.push_back({"smtp.listen", *std::move(note)});
-  if (parts->outgoing != nullptr && !parts->outgoing->why_no_dane().empty() && SmarthostOf(parts->config).empty())
-    notes.push_back({"deliver.dane", parts->outgoing->why_no_dane()});
-  if (auto note = NoteOnMissingDnsLists(*parts)) notes.push_back({"filter.dns_lists", *std::move(note)});
-  std::ranges::move(BackupNotes(*parts), std::back_inserter(notes));
-  if (auto nested = co_await accounts::NotesOnNestedLists(parts->accounts->site())) {
-    for (std::string& text : *nested) notes.push_back({"lists", std::move(text)});
-  }
-  co_return notes;
-}
-
 // What an operator lets go was good mail, and so is its sender.
 async::Task<void> BeforeRelease(Node::Parts* parts, queue::QueueId id) {
   co_await LearnFromReleased(parts, id, {});
@@ -200,10 +119,8 @@ async::Task<base::Result<>> RefuseChangeBeforeJoin(Node::Parts* parts, std::stri
 }
 
 admin::ClusterHealth ClusterHealthOf(Node::Parts* parts) {
-  return {.of_node = [parts] { return parts->health->OfNode(); },
-          .of_site = [parts] { return parts->health->OfSite(); },
+  return {.own = parts->health->own(),
           .space = [parts] { return parts->space_meter->Report(); },
-          .notes = [parts] { return BackupNotes(*parts); },
           .backups = [parts] { return BackupTimes(*parts); },
           .accounts = [parts] { return CountAccountsByPartition(parts); },
           .volume_bytes = [parts] { return parts->volume_growth->Largest().capacity_bytes; }};
@@ -227,8 +144,8 @@ void MakeServicesAndAddCommands(Node::Parts* parts) {
   admin::AddDnsListCommands(parts->accounts->site(), parts->dns_list_monitor.get(), parts->commands->table());
   if (parts->recipient_checks) parts->recipient_checks->AddCommands(parts->commands->table());
   AddSharedConfigCommands(parts);
-  parts->cluster_commands =
-      std::make_unique<admin::ClusterCommands>(parts->cluster.get(), ClusterConfigOf(parts), ClusterHealthOf(parts));
+  parts->cluster_commands = std::make_unique<admin::ClusterCommands>(parts->cluster.get(), parts->world.clock,
+                                                                     ClusterConfigOf(parts), ClusterHealthOf(parts));
   parts->cluster_commands->AddTo(parts->commands->table());
   parts->held_mail->replay()->AddTo(parts->commands->table());
   if (parts->campaigns) parts->campaigns->AddCommands();
@@ -302,15 +219,11 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .every_node = [parts] { return parts->accounts->command_parts()->every_node; },
                        .reload = std::move(reload),
                        .sessions = [parts] { return SessionsByProtocol(*parts); },
-                       .warnings = [parts] { return WarningsForStatus(parts); },
-                       .health = [parts] { return parts->health->All(); },
-                       .lookups = [parts] { return LookupsForStatus(parts); },
-                       .notes = [parts] { return NotesForStatus(parts); },
+                       .assess = [parts] { return parts->cluster_commands->Assess(admin::OwnFindings::kThorough); },
                        .serving = [parts] { return FindServing(parts); },
                        .space = [parts] { return parts->space_meter->Report(); },
                        .backups = [parts] { return BackupTimes(*parts); },
                        .attachment_search = [parts] { return AttachmentSearchJson(parts); },
-                       .cluster_status = [parts] { return parts->cluster_commands->Status(); },
                        .signing_keys = parts->signing_keys.get(),
                        .teacher = parts->teacher.get(),
                        .before_release = std::move(before_release),

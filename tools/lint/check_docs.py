@@ -65,7 +65,7 @@ PARTS = (
     Part("the change log", (CHANGE_LOG,), None),
     Part("the guide", (f"{GUIDE}/*",), 15_000),
     Part("the lookup pages", tuple(f"docs/reference/{page}.md" for page in
-                                   ("configuration", "cli", "control-calls", "http-api", "metrics", "log-events")), None),
+                                   ("configuration", "cli", "control-calls", "http-api", "metrics", "log-events", "findings")), None),
     Part("the reference", ("docs/reference/*",), 54_600),
     Part("the design pages and decisions", ("docs/design/*", "docs/decisions/*"), 51_000),
     Part("the formats", ("docs/format/*",), None),

@@ -104,7 +104,8 @@ Answer CheckCluster(cluster::member::Member* member, const CountAccounts* count)
   for (const cluster::member::LossForecast& forecast : forecasts) losses.push_back(ForecastJson(forecast, accounts));
   std::uint64_t total = 0;
   for (const auto& [partition, number] : accounts) total += number;
-  std::vector<std::string> warnings = WarningsOfLosses(*member);
+  std::vector<std::string> warnings;
+  for (Finding& finding : FindingsOfLosses(*member)) warnings.push_back(std::move(finding.detail));
   if (const std::size_t all = member->map().map().MailboxPartitions(); accounts.size() < all) {
     warnings.push_back(fmt::format(
         "the accounts of {} partitions are not counted, because their nodes are down or busy", all - accounts.size()));
@@ -126,24 +127,30 @@ std::vector<Loss> FatalLosses(const cluster::member::Member& member) {
   return losses;
 }
 
-std::vector<std::string> WarningsOfLosses(const cluster::member::Member& member) {
+Findings FindingsOfLosses(const cluster::member::Member& member) {
   if (!member.WhyExcluded().empty()) return {};
   const std::vector<Loss> fatal = FatalLosses(member);
-  std::vector<std::string> warnings;
+  Findings findings;
   if (const std::string nodes = NamesOfLosses(fatal, false); !nodes.empty()) {
-    warnings.push_back(
-        fmt::format("the cluster would not survive the loss of {} now; see `posthorn cluster check`", nodes));
+    AddFinding(FindingCode::kNodeLossFatal,
+               fmt::format("the cluster would not survive the loss of {} now; see `posthorn cluster check`", nodes),
+               &findings);
   }
   if (const std::string zones = NamesOfLosses(fatal, true); !zones.empty()) {
-    warnings.push_back(
-        fmt::format("the cluster would not survive the loss of {}; {}", zones, AdviceOnZones(member.map().map())));
+    AddFinding(
+        FindingCode::kZoneLossFatal,
+        fmt::format("the cluster would not survive the loss of {}; {}", zones, AdviceOnZones(member.map().map())),
+        &findings);
   }
   if (const std::string nodes = NamesOfLosses(member.losses_without_room(), false); !nodes.empty()) {
-    warnings.push_back(fmt::format(
-        "if {} were lost, the others would have no room to rebuild its replicas; grow the volumes or add a node",
-        nodes));
+    AddFinding(
+        FindingCode::kNoRoomToRebuild,
+        fmt::format(
+            "if {} were lost, the others would have no room to rebuild its replicas; grow the volumes or add a node",
+            nodes),
+        &findings);
   }
-  return warnings;
+  return findings;
 }
 
 std::vector<std::string> WarningsOfBlockedMoves(const cluster::member::Member& member) {

@@ -1,5 +1,7 @@
 #include "admin/cluster/cluster_commands.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <boost/json/array.hpp>
@@ -10,6 +12,7 @@
 #include "admin/commands/health_summary.h"
 #include "admin/control/forwarded_commands.h"
 #include "admin/control/json_values.h"
+#include "admin/findings/finding_json.h"
 #include "async/deadline.h"
 #include "cluster/map/change_checks.h"
 #include "cluster/map/zones.h"
@@ -101,9 +104,21 @@ Answer ClusterCommands::Join(op::ClusterJoin request) {
   co_return co_await Status();
 }
 
+async::Task<Assessment> ClusterCommands::Assess(OwnFindings::Patience patience) {
+  if (cluster_->member() != nullptr) co_return co_await AssessCluster(cluster_->member(), patience);
+  Findings own = co_await health_.own->Find(patience);
+  co_return Assessment{.findings = FindingList(std::move(own))};
+}
+
 Answer ClusterCommands::Status() {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
-  const ClusterHealth::Collected health = co_await health_.Collect(member);
+  Assessment assessment = co_await AssessCluster(member, OwnFindings::kBrief);
+  co_return std::move(assessment.cluster);
+}
+
+async::Task<Assessment> ClusterCommands::AssessCluster(cluster::member::Member* member,
+                                                       OwnFindings::Patience patience) {
+  ClusterHealth::Collected health = co_await health_.Collect(member, patience);
   const raft::Index known = member->map().applied();
   cluster::member::CopyCounts counts;
   if (member->copies() != nullptr) counts = co_await member->CountCopies();
@@ -111,8 +126,6 @@ Answer ClusterCommands::Status() {
   if (counts.map_applied < known) counts.settled = 0;
   const bool needs_force = co_await member->NeedsForce();
   json::object status = StatusJson(*member, counts);
-  json::array& notes = status["notes"].emplace_array();
-  for (const StatusWarning& note : health_.notes()) notes.push_back(JsonText(note.text));
   status["backups"] = health_.backups();
   status["needs_force"] = needs_force;
   for (json::value& row : status.at("nodes").as_array()) {
@@ -121,17 +134,13 @@ Answer ClusterCommands::Status() {
     if (const auto space = health.spaces.find(node.value()); space != health.spaces.end())
       row.as_object()["space"] = space->second;
   }
-  status["warnings"] = JsonTexts(WarningsOf(*member, counts, config_, needs_force, health));
-  const std::vector<std::string> blocked = WarningsOfBlockedMoves(*member);
-  status["blocked"] = JsonTexts(blocked);
-  for (const std::string& text : blocked) status.at("warnings").as_array().push_back(JsonText(text));
-  status["critical"] = json::array();
-  for (const StatusWarning& warning : health.warnings) {
-    status.at("warnings").as_array().push_back(JsonText(warning.text));
-    if (warning.is_critical) status.at("critical").as_array().push_back(JsonText(warning.text));
-  }
+  Findings findings = FindingsOfCluster(*member, counts, config_, needs_force, health);
+  std::ranges::move(health.findings, std::back_inserter(findings));
+  dates_.Stamp(&findings, clock_->WallNow());
+  FindingList list(std::move(findings));
+  AddFindingsToClusterStatus(list, &status);
   SummarizeCluster(status).AddTo(&status);
-  co_return status;
+  co_return Assessment{.findings = std::move(list), .self = member->self().value(), .cluster = std::move(status)};
 }
 
 Answer ClusterCommands::Share() {

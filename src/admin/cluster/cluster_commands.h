@@ -8,7 +8,9 @@
 
 #include "admin/cluster/cluster_health.h"
 #include "admin/control/command_table.h"
+#include "admin/findings/finding_list.h"
 #include "admin/operations/cluster.h"
+#include "base/clock.h"
 #include "base/result.h"
 #include "cluster/map/planner.h"
 #include "cluster/member/cluster.h"
@@ -19,8 +21,6 @@ namespace admin {
 struct ClusterConfig {
   // Those of which a node's files say something else.
   std::function<std::vector<std::string>(raft::NodeId)> differences_of;
-  // Of this node, a sentence each.
-  std::function<std::vector<std::string>()> troubles;
   // All nodes go by this one's files. Gives the keys that change.
   std::function<async::Task<base::Result<std::vector<std::string>>>()> share;
 };
@@ -29,11 +29,14 @@ struct ClusterConfig {
 class ClusterCommands {
  public:
   // Borrowed.
-  ClusterCommands(cluster::member::Cluster* cluster, ClusterConfig config, ClusterHealth health)
-      : cluster_(cluster), config_(std::move(config)), health_(std::move(health)) {}
+  ClusterCommands(cluster::member::Cluster* cluster, const base::Clock* clock, ClusterConfig config,
+                  ClusterHealth health)
+      : cluster_(cluster), clock_(clock), config_(std::move(config)), health_(std::move(health)) {}
 
   void AddTo(CommandTable* table);
 
+  // Returns the one list of findings, also on a node that is in no cluster.
+  async::Task<Assessment> Assess(OwnFindings::Patience patience);
   // Errors: kNotFound, with what to do.
   Answer Status();
   // Errors: the same.
@@ -54,12 +57,15 @@ class ClusterCommands {
   Answer Prefer(op::ClusterPrefer request);
   Answer BeginMaintenance(op::ClusterMaintenance request);
   Answer EndMaintenance(op::OfNode request);
+  async::Task<Assessment> AssessCluster(cluster::member::Member* member, OwnFindings::Patience patience);
   // Errors: as Member(), and kBusy while this node does not know the placement.
   base::Result<cluster::member::Member*> InformedMember() const;
 
   cluster::member::Cluster* cluster_;
+  const base::Clock* clock_;
   ClusterConfig config_;
   ClusterHealth health_;
+  FindingDates dates_;  // Of the findings that no OwnFindings has dated.
 };
 
 }  // namespace admin

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -17,24 +19,57 @@ namespace admin {
 
 namespace {
 
-void AddWarningsOfNode(const cluster::member::Member& member, raft::NodeId node, const ClusterConfig& config,
-                       std::vector<std::string>* warnings) {
+Finding FindingAboutNode(FindingCode code, raft::NodeId node, std::string detail) {
+  return {.code = code, .subject = NodeName(node.value(), ""), .detail = std::move(detail)};
+}
+
+void AddFindingsOfNode(const cluster::member::Member& member, raft::NodeId node, const ClusterConfig& config,
+                       Findings* findings) {
   const cluster::member::NodeFacts facts = member.FactsOf(node);
   const std::chrono::milliseconds off = std::chrono::abs(facts.clock_ahead);
   if (node != member.self() && facts.pulse && off >= cluster::member::kClockOff) {
-    warnings->push_back(fmt::format("the clocks of node {} and this one differ by {} s; run an NTP client",
-                                    node.value(), off.count() / 1000));
+    findings->push_back(
+        FindingAboutNode(FindingCode::kClocksDiffer, node,
+                         fmt::format("the clocks of node {} and this one differ by {} s; run an NTP client",
+                                     node.value(), off.count() / 1000)));
   }
   if (facts.is_linked && facts.pulse && facts.pulse->disk != cluster::member::DiskPace::kWell) {
-    warnings->push_back(fmt::format("the disk of node {} is much slower than the others; see its log", node.value()));
+    findings->push_back(
+        FindingAboutNode(FindingCode::kDiskSlow, node,
+                         fmt::format("the disk of node {} is much slower than the others; see its log", node.value())));
   }
+  // The pulse still arrives from a node that is too busy to answer `node.health`.
   if (facts.is_linked && facts.pulse && !facts.pulse->load.overload.empty()) {
-    warnings->push_back(fmt::format("node {}: {}", node.value(), facts.pulse->load.overload));
+    findings->push_back({.code = FindingCode::kOverload, .detail = facts.pulse->load.overload, .node = node.value()});
   }
   const std::vector<std::string> keys = config.differences_of(node);
   if (keys.empty()) return;
-  warnings->push_back(fmt::format("the files of node {} differ from the cluster's configuration in {}", node.value(),
-                                  fmt::join(keys, ", ")));
+  findings->push_back(FindingAboutNode(
+      FindingCode::kConfigDiffers, node,
+      fmt::format("the files of node {} differ from the cluster's configuration in {}; copy the values that `posthorn "
+                  "cluster config` shows and reload, or run `posthorn cluster share` there if the files are right",
+                  node.value(), fmt::join(keys, ", "))));
+}
+
+void AddFindingOfMap(const cluster::member::Member& member, bool needs_force, Findings* findings) {
+  if (member.map().map().cluster == 0) {
+    AddFinding(
+        FindingCode::kNodeNotReached,
+        "no other node has reached this one yet. If that lasts, check cluster.addresses, and check that `posthorn "
+        "cluster status` on another node lists this one; if it does not, join again with an empty data_folder",
+        findings);
+  } else if (needs_force) {
+    AddFinding(FindingCode::kQuorumLost,
+               "all nodes run and are linked, but too many were restored from backups or rolled back to form a quorum. "
+               "`posthorn cluster force` continues with the newest replica of each partition",
+               findings);
+  } else if (member.map().leader() == raft::MemberId()) {
+    AddFinding(
+        FindingCode::kMapLeaderless,
+        "the cluster map has no leader and cannot change: a quorum of the voting nodes must be running and able to "
+        "reach each other. If their addresses have changed, see `posthorn cluster addresses`",
+        findings);
+  }
 }
 
 std::vector<std::uint32_t> FullNodes(const ClusterHealth::Collected& health) {
@@ -63,25 +98,32 @@ std::string DescribeBrokenLink(cluster::member::BrokenLink link) {
       link.low.value(), link.high.value());
 }
 
-std::vector<std::string> WarningsOfSilentNodes(const cluster::member::Member& member) {
-  if (const std::string why = member.WhyExcluded(); !why.empty())
-    return {"the cluster refuses this node, because " + why};
+Findings FindingsOfSilentNodes(const cluster::member::Member& member) {
+  Findings findings;
+  if (const std::string why = member.WhyExcluded(); !why.empty()) {
+    AddFinding(FindingCode::kNodeExcluded, "the cluster refuses this node, because " + why, &findings);
+    return findings;
+  }
   const cluster::map::UserMap& map = member.map().map();
-  std::vector<std::string> warnings;
-  for (const cluster::member::BrokenLink link : member.broken_links()) warnings.push_back(DescribeBrokenLink(link));
+  for (const cluster::member::BrokenLink link : member.broken_links()) {
+    findings.push_back({.code = FindingCode::kLinkBroken,
+                        .subject = fmt::format("nodes {} and {}", link.low.value(), link.high.value()),
+                        .detail = DescribeBrokenLink(link)});
+  }
   for (const auto& [id, node] : map.nodes) {
     const cluster::member::NodeFacts facts = member.FactsOf(id);
+    const std::string name = NodeName(id.value(), cluster::map::HostNameOf(map, id));
     if (facts.is_too_old) {
-      warnings.push_back(fmt::format("{} runs a release that is too old for this node; {}",
-                                     NodeName(id.value(), cluster::map::HostNameOf(map, id)),
-                                     cluster::member::kRemedyForOldNode));
+      findings.push_back(FindingAboutNode(FindingCode::kNodeTooOld, id,
+                                          fmt::format("{} runs a release that is too old for this node; {}", name,
+                                                      cluster::member::kRemedyForOldNode)));
       continue;
     }
     if (const auto until = cluster::map::MaintenanceEndOf(map, id)) {
-      warnings.push_back(fmt::format("{} is in maintenance until {}; `posthorn cluster resume {}` ends that",
-                                     NodeName(id.value(), cluster::map::HostNameOf(map, id)),
-                                     std::string_view(JsonTime(base::WallTime(std::chrono::seconds(*until)))),
-                                     id.value()));
+      findings.push_back(FindingAboutNode(
+          FindingCode::kNodeInMaintenance, id,
+          fmt::format("{} is in maintenance until {}; `posthorn cluster resume {}` ends that", name,
+                      std::string_view(JsonTime(base::WallTime(std::chrono::seconds(*until)))), id.value())));
       continue;
     }
     if (facts.is_linked || member.HasBrokenLink(id) || node.state == cluster::map::Node::State::kRemoved) continue;
@@ -90,50 +132,44 @@ std::vector<std::string> WarningsOfSilentNodes(const cluster::member::Member& me
         replacement == raft::NodeId()
             ? "check its process and the network; if its disk is lost, let an empty node join"
             : fmt::format("node {} replaces it: run `posthorn cluster remove {}`", replacement.value(), id.value());
-    warnings.push_back(fmt::format("{} has been unreachable for {}; {}",
-                                   NodeName(id.value(), cluster::map::HostNameOf(map, id)),
-                                   ReadableDuration(facts.silent_for), remedy));
+    findings.push_back(FindingAboutNode(
+        FindingCode::kNodeUnreachable, id,
+        fmt::format("{} has been unreachable for {}; {}", name, ReadableDuration(facts.silent_for), remedy)));
   }
-  return warnings;
+  return findings;
 }
 
-std::vector<std::string> WarningsOf(const cluster::member::Member& member, const cluster::member::CopyCounts& counts,
-                                    const ClusterConfig& config, bool needs_force,
-                                    const ClusterHealth::Collected& health) {
-  std::vector<std::string> warnings = WarningsOfSilentNodes(member);
-  if (!member.WhyExcluded().empty()) return warnings;
-  if (!member.failure().empty()) warnings.push_back("this node is not taking part in the cluster: " + member.failure());
+Findings FindingsOfCluster(const cluster::member::Member& member, const cluster::member::CopyCounts& counts,
+                           const ClusterConfig& config, bool needs_force, const ClusterHealth::Collected& health) {
+  Findings findings = FindingsOfSilentNodes(member);
+  if (!member.WhyExcluded().empty()) return findings;
+  if (!member.failure().empty())
+    AddFinding(FindingCode::kNodeFailed, "this node is not taking part in the cluster: " + member.failure(), &findings);
   if (counts.lacks_second) {
-    warnings.emplace_back(
+    AddFinding(
+        FindingCode::kSingleReplica,
         "only the coordinator has all mail: no other replica is in sync. With cluster.copies_min = 2, new mail is "
-        "deferred until one is");
+        "deferred until one is",
+        &findings);
   }
   const std::vector<std::uint32_t> full = FullNodes(health);
   if ((member.Home() != raft::NodeId() || !full.empty()) && counts.led < counts.all) {
-    warnings.push_back(fmt::format(
-        "{} partitions have no leader: their users cannot log in, and mail for them is deferred. If that lasts, {}",
-        counts.all - counts.led, RemedyForNoLeader(member, full)));
+    AddFinding(
+        FindingCode::kPartitionsLeaderless,
+        fmt::format(
+            "{} partitions have no leader: their users cannot log in, and mail for them is deferred. If that lasts, {}",
+            counts.all - counts.led, RemedyForNoLeader(member, full)),
+        &findings);
   }
   if (member.copies() == nullptr) {
-    warnings.emplace_back("this node does not replicate mail to or from the other nodes until it is restarted");
+    AddFinding(FindingCode::kNodeNeedsRestart,
+               "this node does not replicate mail to or from the other nodes until it is restarted", &findings);
   }
-  if (member.map().map().cluster == 0) {
-    warnings.emplace_back(
-        "no other node has reached this one yet. If that lasts, check cluster.addresses, and check that `posthorn "
-        "cluster status` on another node lists this one; if it does not, join again with an empty data_folder");
-  } else if (needs_force) {
-    warnings.emplace_back(
-        "all nodes run and are linked, but too many were restored from backups or rolled back to form a quorum. "
-        "`posthorn cluster force` continues with the newest replica of each partition");
-  } else if (member.map().leader() == raft::MemberId()) {
-    warnings.emplace_back(
-        "the cluster map has no leader and cannot change: a quorum of the voting nodes must be running and able to "
-        "reach each other. If their addresses have changed, see `posthorn cluster addresses`");
-  }
-  for (const auto& [node, ignored] : member.map().map().nodes) AddWarningsOfNode(member, node, config, &warnings);
-  for (std::string& text : WarningsOfLosses(member)) warnings.push_back(std::move(text));
-  for (std::string& trouble : config.troubles()) warnings.push_back(std::move(trouble));
-  return warnings;
+  AddFindingOfMap(member, needs_force, &findings);
+  for (const auto& [node, ignored] : member.map().map().nodes) AddFindingsOfNode(member, node, config, &findings);
+  std::ranges::move(FindingsOfLosses(member), std::back_inserter(findings));
+  AddFindings(FindingCode::kMovesBlocked, WarningsOfBlockedMoves(member), &findings);
+  return findings;
 }
 
 }  // namespace admin

@@ -1,22 +1,22 @@
-// What an operator has to see to in a cluster, for the terminal and for the browser.
+// The findings about the cluster itself: its nodes, links, leaders and replicas.
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "admin/cluster/cluster_commands.h"
 #include "admin/cluster/cluster_health.h"
+#include "admin/findings/finding.h"
 #include "cluster/member/member.h"
 
 namespace admin {
 
 std::string DescribeBrokenLink(cluster::member::BrokenLink link);
 
-// A sentence each. `counts`: of the node that serves. `needs_force`: as Member::NeedsForce().
-std::vector<std::string> WarningsOf(const cluster::member::Member& member, const cluster::member::CopyCounts& counts,
-                                    const ClusterConfig& config, bool needs_force,
-                                    const ClusterHealth::Collected& health);
-// Those of them that are about nodes which this one does not reach, and about broken links.
-std::vector<std::string> WarningsOfSilentNodes(const cluster::member::Member& member);
+// Returns what this node sees of the cluster. `counts` are those of the coordinator, and `needs_force` is
+// Member::NeedsForce().
+Findings FindingsOfCluster(const cluster::member::Member& member, const cluster::member::CopyCounts& counts,
+                           const ClusterConfig& config, bool needs_force, const ClusterHealth::Collected& health);
+// Returns the part of that which is about broken links, and about nodes that this one does not reach.
+Findings FindingsOfSilentNodes(const cluster::member::Member& member);
 
 }  // namespace admin

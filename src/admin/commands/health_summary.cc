@@ -173,7 +173,8 @@ std::optional<std::string> LocalTrouble(const json::object& status) {
     return "This node is empty and defers all mail until it is in a cluster: run `posthorn cluster join`.";
   }
   for (const json::value& row : status.at("warnings").as_array()) {
-    if (IsSet(row.as_object(), "critical")) return CallToAct(StringIn(row.as_object(), "warning"));
+    const json::object& warning = row.as_object();
+    if (IsSet(warning, "critical") && !IsSet(warning, "elsewhere")) return CallToAct(StringIn(warning, "warning"));
   }
   return std::nullopt;
 }

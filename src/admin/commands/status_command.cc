@@ -1,12 +1,12 @@
 #include "admin/commands/status_command.h"
 
-#include <algorithm>
 #include <chrono>
 
 #include <boost/json/array.hpp>
 
 #include "admin/commands/health_summary.h"
 #include "admin/control/json_values.h"
+#include "admin/findings/finding_json.h"
 #include "admin/operations/node.h"
 #include "admin/queue/queue_walk.h"
 #include "async/deadline.h"
@@ -18,7 +18,7 @@ namespace json = boost::json;
 namespace {
 
 constexpr std::size_t kCorruptionsShownMax = 100;
-constexpr std::chrono::seconds kWarningsWaitMax{2};
+constexpr std::chrono::seconds kServingWaitMax{2};
 
 json::object ServingJson(const Serving& serving) {
   json::object out;
@@ -57,27 +57,17 @@ async::Task<base::Result<json::object>> StatusCommand::Status() {
   answer["log"] = ToJson(parts_.log->Status());
   answer["queue"] = co_await QueueJson();
   if (parts_.serving) {
-    const auto serving = co_await async::WithDeadline(parts_.serving(), kWarningsWaitMax);
+    const auto serving = co_await async::WithDeadline(parts_.serving(), kServingWaitMax);
     if (serving) answer["serving"] = ServingJson(*serving);
   }
   if (parts_.space) answer["space"] = co_await parts_.space();
   if (parts_.backups) answer["backups"] = parts_.backups();
   if (auto search = parts_.attachment_search ? parts_.attachment_search() : std::nullopt)
     answer["attachment_search"] = *std::move(search);
-  if (parts_.cluster_status) {
-    // It waits 2 s at most for the node that serves, and then counts by itself.
-    if (auto cluster = co_await parts_.cluster_status()) answer["cluster"] = *std::move(cluster);
-  }
-  json::array warnings;
-  for (const FindWarnings* const group : {&parts_.health, &parts_.warnings, &parts_.lookups}) {
-    const json::array found = co_await Find(group, "warning");
-    // Several groups may have run out of time, which is said once.
-    for (const json::value& row : found) {
-      if (std::ranges::find(warnings, row) == warnings.end()) warnings.push_back(row);
-    }
-  }
-  answer["warnings"] = std::move(warnings);
-  answer["notes"] = co_await Find(&parts_.notes, "note");
+  Assessment assessment;
+  if (parts_.assess) assessment = co_await parts_.assess();
+  if (!assessment.cluster.empty()) answer["cluster"] = std::move(assessment.cluster);
+  AddFindingsToStatus(assessment.findings, assessment.self, &answer);
   SummarizeNode(answer).AddTo(&answer);
   co_return answer;
 }
@@ -87,20 +77,6 @@ async::Task<json::object> StatusCommand::QueueJson() const {
   json::object out = ToJson(co_await parts_.queues.Status(&missing));
   AddMissing(missing.size(), &out);
   co_return out;
-}
-
-async::Task<json::array> StatusCommand::Find(const FindWarnings* find, std::string_view name) {
-  json::array rows;
-  if (!*find) co_return rows;
-  auto found = co_await async::WithDeadline((*find)(), kWarningsWaitMax);
-  const std::vector<StatusWarning> warnings = std::move(found).value_or(std::vector<StatusWarning>{
-      {.key = "status",
-       .text = "some things could not be checked in time; a disk, a directory or another node is slow"}});
-  for (const StatusWarning& warning : warnings) {
-    rows.push_back(json::object{{"key", JsonText(warning.key)}, {name, JsonText(warning.text)}});
-    if (warning.is_critical) rows.back().as_object()["critical"] = true;
-  }
-  co_return rows;
 }
 
 json::object ToJson(const mffs::VolumeStatus& status) {

@@ -5,14 +5,13 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
-#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
 #include "admin/control/command_table.h"
+#include "admin/findings/finding_list.h"
 #include "base/clock.h"
 #include "base/result.h"
 #include "gateway/queues.h"
@@ -21,12 +20,11 @@
 
 namespace admin {
 
-// Something that is configured and cannot work.
-struct StatusWarning {
-  std::string key;  // Of the configuration.
-  std::string text;
-  // Mail is being lost, deferred or left behind. The summary then gives `text`, and does not call mail safe.
-  bool is_critical = false;
+// What a node knows of the site's health.
+struct Assessment {
+  FindingList findings;
+  std::uint32_t self = 0;         // The node's number, or 0 without a cluster.
+  boost::json::object cluster{};  // The answer of `cluster status`, or empty without a cluster.
 };
 
 // Whom a node serves.
@@ -46,15 +44,14 @@ struct Serving {
 };
 
 // Thread: the node's shard. Answers from memory, whatever the disk does. Whom it serves is left out if the disk keeps
-// it waiting. A group of warnings or notes that takes too long is replaced by one that says so.
+// it waiting.
 class StatusCommand {
  public:
-  using FindWarnings = std::function<async::Task<std::vector<StatusWarning>>()>;
+  using Assess = std::function<async::Task<Assessment>()>;
   using FindServing = std::function<async::Task<Serving>()>;
   using FindSpace = std::function<async::Task<boost::json::object>()>;
   using FindBackups = std::function<boost::json::object()>;
   using FindAttachmentSearch = std::function<std::optional<boost::json::object>()>;
-  using FindCluster = std::function<async::Task<base::Result<boost::json::object>>()>;
 
   // As in NodeParts.
   struct Parts {
@@ -65,15 +62,11 @@ class StatusCommand {
     std::string version;
     std::string hostname;
     std::function<std::vector<std::pair<std::string, std::uint64_t>>()> sessions;
-    FindWarnings warnings{};                   // Null: nobody looks for them.
-    FindWarnings health{};                     // More of them, which a slow disk must not hide; likewise.
-    FindWarnings lookups{};                    // More, of which some wait for a directory or a leader; likewise.
-    FindWarnings notes{};                      // What could be better though nothing is wrong; likewise.
+    Assess assess{};                           // If it is null, there are no findings.
     FindServing serving{};                     // Null: it is not told.
     FindSpace space{};                         // Likewise.
     FindBackups backups{};                     // Likewise.
     FindAttachmentSearch attachment_search{};  // Null, or it gives nothing: likewise.
-    FindCluster cluster_status{};              // Null, or it fails: likewise.
   };
   // The uptime counts from here.
   explicit StatusCommand(Parts parts) : parts_(std::move(parts)), started_at_(parts_.clock->SteadyNow()) {}
@@ -82,8 +75,6 @@ class StatusCommand {
 
  private:
   async::Task<base::Result<boost::json::object>> Status();
-  // What `find` finds in time, each with its text under `name`.
-  static async::Task<boost::json::array> Find(const FindWarnings* find, std::string_view name);
   async::Task<boost::json::object> QueueJson() const;
 
   Parts parts_;

@@ -13,6 +13,10 @@ namespace admin::op {
 inline constexpr Shape kSummary{"Summary", {{kHealth, {"health"}}, {kText, {"summary"}, "One sentence"}}};
 inline constexpr Shape kBackupTimes{"BackupTimes", {
     {Optional(kText), {"last_backup", "last_drill"}, "When the last success ended"}}};
+inline constexpr Shape kFindingDetail{"FindingDetail", {{kText, {"text"}},
+    {List(kInteger), {"nodes"}, "Those that report it; empty if it is about the whole site or cluster"}}};
+inline constexpr Shape kSiteFinding{"SiteFinding", {{kText, {"code", "subject", "since", "meaning", "remedy"}},
+    {OneOf("critical|warning|note"), {"severity"}}, {List(kFindingDetail), {"details"}}}};
 inline constexpr Shape kNodeLoad{"NodeLoad", {
     {kInteger, {"busy_percent", "changes_per_second", "connections", "volume_used_bytes", "volume_bytes"}}}};
 inline constexpr Shape kMapNode{"MapNode", {{kInteger, {"node", "weight"}}, {kTexts, {"addresses"}}, {kText, {"zone"}},
@@ -40,6 +44,7 @@ inline constexpr Shape kCluster{"Cluster", {{kText, {"cluster"}}, {kInteger, {"n
     {Optional(kBackupTimes), {"backups"}}, {Optional(kText), {"preferred_zone"}},
     {Optional(kTexts), {"blocked"}, "Those of the warnings that are about blocked moves"},
     {Optional(kText), {"excluded"}, "Why the other nodes refuse this one"},
+    {List(kSiteFinding), {"findings"}},
     {kTexts, {"warnings", "critical"}}, {kTexts, {"notes"}, "They do not affect `health`"}}, &kSummary};
 inline constexpr Shape kPartitionRange{"PartitionRange", {{OneOf("mailboxes|queue"), {"kind"}},
     {kInteger, {"first", "last", "home"}}, {List(kInteger), {"copies"}}, {kBool, {"is_closing"}},
@@ -169,8 +174,10 @@ struct ClusterResolve : OfAddress {
 
 // ---- One node ----
 
-inline constexpr Shape kWarning{"Warning", {{kText, {"key", "warning"}}, {Optional(kBool), {"critical"}}}};
-inline constexpr Shape kNote{"Note", {{kText, {"key", "note"}}, {Optional(kBool), {"critical"}}}};
+inline constexpr Shape kWarning{"Warning", {{kText, {"key", "warning"}}, {Optional(kBool), {"critical"}},
+    {Optional(kBool), {"elsewhere"}, "Only other nodes report it"}}};
+inline constexpr Shape kNote{"Note", {{kText, {"key", "note"}}, {Optional(kBool), {"critical"}},
+    {Optional(kBool), {"elsewhere"}, "Only other nodes report it"}}};
 inline constexpr Shape kServedCertificate{"ServedCertificate", {{kTexts, {"names"}}, {kText, {"until"}}}};
 inline constexpr Shape kServing{"Serving", {{kTexts, {"domains", "relay_domains"}},
     {Optional(kInteger), {"accounts"}, "Counted up to 1,000"}, {kBool, {"has_more_accounts", "awaits_join"}},
@@ -200,7 +207,7 @@ inline constexpr Shape kStatus{"Status", {{kText, {"version", "hostname"}}, {kIn
     {kQueueStatus, {"queue"}}, {Optional(kServing), {"serving"}}, {Optional(kCluster), {"cluster"}},
     {Optional(kSpace), {"space"}}, {Optional(kBackupTimes), {"backups"}},
     {Optional(kAttachmentSearch), {"attachment_search"}},
-    {List(kWarning), {"warnings"}}, {List(kNote), {"notes"}}}, &kSummary};
+    {List(kSiteFinding), {"findings"}}, {List(kWarning), {"warnings"}}, {List(kNote), {"notes"}}}, &kSummary};
 inline constexpr Shape kReloaded{"Reloaded", {{kTexts, {"need_restart"}}, {Optional(kTexts), {"config_differs"}},
     {Optional(List(kWarning)), {"warnings"}}}, &kChangedKeys};
 inline constexpr Shape kSearchIndex{"SearchIndex", {{OneOf("current|checking|indexing|paused|off|failing"), {"state"}},
@@ -337,7 +344,7 @@ struct NodeErasure : Request {
 };
 
 struct NodeHealth : Request {
-  static constexpr Declaration kDeclaration{"node.health", kReads, "List this node's warnings and its space", nullptr};
+  static constexpr Declaration kDeclaration{"node.health", kReads, "List this node's findings and its space", nullptr};
 };
 
 struct NodeOperations : Request {

@@ -397,26 +397,31 @@ bool AccountService::HasUsedLog() const {
   return parts_->replicas != nullptr || log.tail_entries > 0 || log.snapshots_written > 0;
 }
 
-std::vector<routing::Problem> AccountService::Warnings() const {
-  std::vector<routing::Problem> warnings;
+admin::Findings AccountService::Findings() const {
+  using enum admin::FindingCode;
+  admin::Findings findings;
   for (const std::string& failure : directories_.Failures())
-    warnings.push_back({"directory", 0, "mail and logins are deferred: " + failure});
+    admin::AddFinding(kDirectoryFailing, "mail and logins are deferred: " + failure, &findings);
   for (const directory::Settings& settings : parts_->config.directories) {
     for (const std::string& domain : settings.domains) {
       if (site_.addresses()->IsLocalDomain(domain)) continue;
-      warnings.push_back(
-          {"directory", 0,
-           fmt::format("{0} gets no mail; add it to mail.domains, or run `posthorn domain add {0}`", domain)});
+      findings.push_back({.code = kDirectoryDomainUnserved,
+                          .subject = domain,
+                          .detail = fmt::format(
+                              "{0} gets no mail; add it to mail.domains, or run `posthorn domain add {0}`", domain)});
     }
   }
   if (std::string waiting = identities_->Warning(); !waiting.empty())
-    warnings.push_back({"directory", 0, std::move(waiting)});
-  for (std::string& stalled : domain_upkeep_->Warnings()) warnings.push_back({"domain rename", 0, std::move(stalled)});
-  for (const auto& [owner, why] : overfull_groups_)
-    warnings.push_back({"group rights", 0, fmt::format("members of groups have no rights on {}: {}", owner, why)});
+    admin::AddFinding(kIdentitiesWaiting, std::move(waiting), &findings);
+  admin::AddFindings(kDomainRenameStalled, domain_upkeep_->Warnings(), &findings);
+  for (const auto& [owner, why] : overfull_groups_) {
+    findings.push_back({.code = kGroupRightsOverfull,
+                        .subject = owner,
+                        .detail = fmt::format("members of groups have no rights on {}: {}", owner, why)});
+  }
   if (!erasure_->trouble().empty())
-    warnings.push_back({"user erase", 0, "an erasure is not done: " + erasure_->trouble()});
-  return warnings;
+    admin::AddFinding(kErasureStalled, "an erasure is not done: " + erasure_->trouble(), &findings);
+  return findings;
 }
 
 Task<void> AccountService::Spread(std::uint64_t revision) {

@@ -22,6 +22,7 @@
 #include "admin/api/api_server.h"
 #include "admin/commands/sender_commands.h"
 #include "admin/compliance/commands.h"
+#include "admin/findings/finding.h"
 #include "admin/identity/domain_upkeep.h"
 #include "admin/identity/identity_commands.h"
 #include "admin/operations/node.h"
@@ -52,7 +53,7 @@ class AccountService {
   bool IsCoordinator() const;
   // A node that has not may still join a cluster.
   bool HasUsedLog() const;
-  std::vector<routing::Problem> Warnings() const;
+  admin::Findings Findings() const;
 
   const accounts::Site* site() const { return &site_; }
   migration::Migrator* migrator() { return &migrator_; }

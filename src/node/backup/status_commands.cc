@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <boost/json/array.hpp>
 #include <fmt/format.h>
@@ -129,12 +130,29 @@ Answer RecordBackupOutcome(Node::Parts* parts, op::VolumeBackupOutcome request) 
   co_return json::object();
 }
 
-std::vector<admin::StatusWarning> BackupFindingsForStatus(const Node::Parts& parts, bool are_warnings) {
-  std::vector<admin::StatusWarning> found;
-  for (BackupFinding& one : parts.backups->Rules().Findings()) {
-    if (one.is_warning == are_warnings) found.push_back({.key = "backup", .text = std::move(one.text)});
+admin::FindingCode CodeOfBackupFinding(const BackupFinding& finding) {
+  using enum admin::FindingCode;
+  switch (finding.problem) {
+    case BackupProblem::kNoBackup:
+      return finding.is_warning ? kBackupMissing : kBackupPending;
+    case BackupProblem::kRunFailed:
+      return kBackupFailed;
+    case BackupProblem::kRunOverdue:
+      return kBackupOverdue;
+    case BackupProblem::kDrillFailed:
+      return kDrillFailed;
+    case BackupProblem::kDrillOverdue:
+      return kDrillOverdue;
+    case BackupProblem::kVerifyFailed:
+      return kBackupVerifyFailed;
+    case BackupProblem::kPaused:
+      return kBackupPaused;
+    case BackupProblem::kWrongNode:
+      return kBackupWrongNode;
+    case BackupProblem::kDamaged:
+      return finding.is_warning ? kBackupDamaged : kBackupFilesDamaged;
   }
-  return found;
+  std::unreachable();
 }
 
 }  // namespace
@@ -149,12 +167,11 @@ void AddBackupStatusCommands(Node::Parts* parts) {
   table->Add<op::VolumeBackupOutcome>(RecordBackupOutcome, parts);
 }
 
-std::vector<admin::StatusWarning> BackupWarnings(const Node::Parts& parts) {
-  return BackupFindingsForStatus(parts, true);
-}
-
-std::vector<admin::StatusWarning> BackupNotes(const Node::Parts& parts) {
-  return BackupFindingsForStatus(parts, false);
+admin::Findings FindingsOfBackups(const Node::Parts& parts) {
+  admin::Findings findings;
+  for (const BackupFinding& one : parts.backups->Rules().Findings())
+    admin::AddFinding(CodeOfBackupFinding(one), one.text, &findings);
+  return findings;
 }
 
 json::object BackupTimes(const Node::Parts& parts) {

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include <boost/json/object.hpp>
 
-#include "admin/commands/status_command.h"
+#include "admin/control/command_table.h"
+#include "admin/findings/finding.h"
 #include "node/backup/backup_jobs.h"
 #include "node/node.h"
 
@@ -15,8 +15,7 @@ namespace node {
 void AddBackupStatusCommands(Node::Parts* parts);
 
 // For `status` and `cluster status`, from memory.
-std::vector<admin::StatusWarning> BackupWarnings(const Node::Parts& parts);
-std::vector<admin::StatusWarning> BackupNotes(const Node::Parts& parts);
+admin::Findings FindingsOfBackups(const Node::Parts& parts);
 boost::json::object BackupTimes(const Node::Parts& parts);
 
 // As op::kBackupJob.

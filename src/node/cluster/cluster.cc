@@ -15,7 +15,6 @@
 
 #include "admin/cluster/cluster_check.h"
 #include "admin/cluster/cluster_json.h"
-#include "admin/cluster/cluster_warnings.h"
 #include "async/hop.h"
 #include "base/counted.h"
 #include "gateway/router.h"
@@ -119,12 +118,6 @@ double CountClusterNodes(const Node::Parts& parts) {
 admin::Redundancy ReadRedundancy(const Node::Parts& parts) {
   const cluster::member::Member* const member = parts.cluster->member();
   return member == nullptr ? admin::Redundancy() : admin::RedundancyOf(*member);
-}
-
-std::vector<std::string> TroublesOfMember(const Node::Parts& parts) {
-  std::vector<std::string> troubles = parts.restored_cluster->mismatches();
-  for (std::string& trouble : parts.shared_config->Troubles()) troubles.push_back(std::move(trouble));
-  return troubles;
 }
 
 // The files are read anew: a reload that was refused has left no trace of them.
@@ -259,31 +252,29 @@ base::Result<> OpenCluster(Node::Parts* parts) {
        .is_for_nodes = true});
 }
 
-std::vector<std::string> ClusterWarnings(const Node::Parts& parts) {
-  const cluster::member::Member* const member = parts.cluster->member();
-  std::vector<std::string> warnings;
-  if (member != nullptr) warnings = admin::WarningsOfSilentNodes(*member);
-  if (LacksSecondCopy(parts)) {
-    warnings.push_back(fmt::format("no other node has all mail, and new mail {}; see `posthorn cluster status`",
-                                   parts.config.cluster_copies_min > 1 ? "gets 451" : "is stored on this node only"));
-  }
-  if (const std::vector<std::string> keys = OwnDifferences(parts); !keys.empty()) {
-    warnings.push_back(fmt::format(
-        "this node's files differ from the cluster's configuration in {}; copy the values that `posthorn cluster config` shows and reload, or run `posthorn cluster share` if the files are right",
-        fmt::join(keys, ", ")));
-  }
+admin::Findings FindingsOfMember(const Node::Parts& parts) {
+  using enum admin::FindingCode;
+  admin::Findings findings;
+  if (const cluster::member::Member* const member = parts.cluster->member())
+    admin::AddFindings(kNodeCloned, member->links().WarningsOfClones(), &findings);
   if (TakesAsFront(parts) && !TakesAsFront(parts, "pop3")) {
-    warnings.emplace_back(
+    admin::AddFinding(
+        kUidlFormatDiffers,
         "pop3.uidl_format differs from the coordinator's, so POP3 clients will download all mail again after a "
-        "failover to this node; make it the same on all nodes, and restart");
-  }
-  if (member != nullptr) {
-    for (std::string& text : admin::WarningsOfLosses(*member)) warnings.push_back(std::move(text));
+        "failover to this node; make it the same on all nodes, and restart",
+        &findings);
   }
   if (parts.shared_config != nullptr) {
-    for (std::string& trouble : TroublesOfMember(parts)) warnings.push_back(std::move(trouble));
+    admin::AddFindings(kClusterStateDiffers, parts.restored_cluster->mismatches(), &findings);
+    admin::AddFindings(kClusterStateDiffers, parts.shared_config->Troubles(), &findings);
   }
-  return warnings;
+  if (parts.cluster->PassesOn()) {
+    admin::AddFinding(kNodeRole,
+                      TakesAsFront(parts) ? "this node serves its clients itself, while another node is the coordinator"
+                                          : "this node proxies its clients to the coordinator",
+                      &findings);
+  }
+  return findings;
 }
 
 std::vector<std::string> OwnDifferences(const Node::Parts& parts) {
@@ -294,7 +285,6 @@ std::vector<std::string> OwnDifferences(const Node::Parts& parts) {
 admin::ClusterConfig ClusterConfigOf(Node::Parts* parts) {
   // They are called only for a node that is in a cluster.
   return {.differences_of = [parts](raft::NodeId node) { return parts->shared_config->DifferencesOf(node); },
-          .troubles = [parts] { return TroublesOfMember(*parts); },
           .share = [parts] { return ShareFiles(parts); }};
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "admin/cluster/cluster_commands.h"
+#include "admin/findings/finding.h"
 #include "base/result.h"
 #include "node/node.h"
 
@@ -24,8 +25,8 @@ void MakeJoinGate(Node::Parts* parts);
 void MakeCluster(Node::Parts* parts);
 // Opens `cluster.listen`.
 base::Result<> OpenCluster(Node::Parts* parts);
-// What an operator has to see to, a sentence each.
-std::vector<std::string> ClusterWarnings(const Node::Parts& parts);
+// Returns what only this node knows about its place in the cluster.
+admin::Findings FindingsOfMember(const Node::Parts& parts);
 // The shared keys in which this node's files differ from the cluster's configuration.
 std::vector<std::string> OwnDifferences(const Node::Parts& parts);
 admin::ClusterConfig ClusterConfigOf(Node::Parts* parts);

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <functional>
 #include <iterator>
+#include <optional>
 #include <set>
 #include <string>
 #include <system_error>
@@ -18,8 +19,8 @@
 #include "node/config/certificate_warnings.h"
 #include "node/config/config_warnings.h"
 #include "node/dns/dns_records.h"
-#include "node/filter/dnsbl.h"
 #include "node/node_parts.h"
+#include "node/storage/volume_space_risk.h"
 #include "record_migrations/address_uses.h"
 #include "routing/existing_accounts.h"
 #include "routing/lookup.h"
@@ -129,39 +130,45 @@ async::Task<std::vector<routing::Problem>> FindReachWarnings(Node::Parts* parts)
 }
 
 // Once for all domains: who signs nothing may mean to.
-void AddSigningWarnings(const Node::Parts& parts, std::vector<routing::Problem>* warnings) {
+void AddSigningFindings(const Node::Parts& parts, admin::Findings* findings) {
   std::vector<std::string> unsigned_domains;
   for (const std::string& domain : parts.accounts->domains().served()) {
     if (parts.signing_keys->SignersOf(domain).empty()) unsigned_domains.push_back(domain);
   }
   // A smarthost may sign.
   if (!unsigned_domains.empty() && !parts.config.dev && SmarthostOf(parts.config).empty()) {
-    warnings->push_back(
-        {.where = "mail.domains",
-         .text = fmt::format("mail of {} leaves without a DKIM signature, and large providers refuse or "
-                             "hide it: `posthorn dkim {} {}`",
-                             fmt::join(unsigned_domains, ", "),
-                             parts.signing_keys->List(unsigned_domains.front()).empty() ? "add" : "check",
-                             unsigned_domains.front())});
+    findings->push_back(
+        {.code = admin::FindingCode::kDkimKeyMissing,
+         .detail = fmt::format("mail of {} leaves without a DKIM signature, and large providers refuse or "
+                               "hide it: `posthorn dkim {} {}`",
+                               fmt::join(unsigned_domains, ", "),
+                               parts.signing_keys->List(unsigned_domains.front()).empty() ? "add" : "check",
+                               unsigned_domains.front())});
   }
   for (const deliver::KeyReport& report : parts.signing_keys->List("")) {
     const bool is_gone = report.look.state == deliver::RecordLook::State::kMissing ||
                          report.look.state == deliver::RecordLook::State::kOther;
     if (!is_gone || report.state != deliver::KeyState::kSigning) continue;
-    warnings->push_back({.where = "mail.domains",
-                         .text = fmt::format("the DNS lacks {}, which receivers need to verify the signatures of {}: "
-                                             "`posthorn dkim check {}` shows the record",
-                                             report.key.RecordName(), report.key.domain, report.key.domain)});
+    findings->push_back({.code = admin::FindingCode::kDkimRecordMissing,
+                         .subject = report.key.domain,
+                         .detail = fmt::format("the DNS lacks {}, which receivers need to verify the signatures of {}: "
+                                               "`posthorn dkim check {}` shows the record",
+                                               report.key.RecordName(), report.key.domain, report.key.domain)});
   }
 }
-
-}  // namespace
 
 async::Task<std::optional<VolumeSpaceRisk>> FindSpaceRisk(Node::Parts* parts) {
   auto found =
       co_await parts->file_worker.Run([path = parts->config.VolumePath()] { return FindVolumeSpaceRisk(path); });
   co_return found ? *std::move(found) : std::nullopt;
 }
+
+void AddProblemsAs(admin::FindingCode code, std::vector<routing::Problem> problems, admin::Findings* findings) {
+  for (routing::Problem& problem : problems)
+    findings->push_back({.code = code, .subject = std::move(problem.where), .detail = std::move(problem.text)});
+}
+
+}  // namespace
 
 void AddFilterWarnings(const Node::Parts& parts, std::vector<routing::Problem>* warnings) {
   std::ranges::copy(parts.filter_rule_warnings, std::back_inserter(*warnings));
@@ -193,24 +200,24 @@ async::Task<void> LogStartWarnings(Node::Parts* parts) {
   }
 }
 
-async::Task<std::vector<routing::Problem>> FindWarnings(Node::Parts* parts) {
-  std::vector<routing::Problem> warnings = AddressWarnings(parts->config);
-  std::ranges::move(co_await FindReachWarnings(parts), std::back_inserter(warnings));
-  std::ranges::move(co_await CertificateWarnings(parts), std::back_inserter(warnings));
-  std::ranges::move(co_await parts->lost_domains->Warnings(), std::back_inserter(warnings));
+async::Task<admin::Findings> CheckConfiguration(Node::Parts* parts) {
+  using enum admin::FindingCode;
+  admin::Findings findings;
+  std::vector<routing::Problem> ineffective = AddressWarnings(parts->config);
+  AddFilterWarnings(*parts, &ineffective);
+  AddProblemsAs(kConfigIneffective, std::move(ineffective), &findings);
+  AddProblemsAs(kConfigIneffective, co_await FindReachWarnings(parts), &findings);
+  AddProblemsAs(kCertificateRejected, co_await CertificateWarnings(parts), &findings);
+  AddProblemsAs(kDomainUnserved, co_await parts->lost_domains->Warnings(), &findings);
   Accounts lost_postmasters = co_await FindPostmastersLostInDirectories(parts);
-  std::ranges::move(co_await FindPostmasterWarnings(parts, std::move(lost_postmasters)), std::back_inserter(warnings));
-  std::ranges::move(co_await FindAliasWarnings(parts), std::back_inserter(warnings));
-  if (auto ended = co_await record_migrations::WarningsOfEndedSettings(parts->accounts->site())) {
-    for (std::string& text : *ended) warnings.push_back({.where = "upgrade", .text = std::move(text)});
-  }
-  if (auto risk = co_await FindSpaceRisk(parts); risk && risk->needs_action) {
-    warnings.push_back({.where = "volume.path", .text = std::move(risk->text)});
-  }
-  AddSigningWarnings(*parts, &warnings);
-  AddFilterWarnings(*parts, &warnings);
-  std::ranges::move(DnsListWarnings(*parts), std::back_inserter(warnings));
-  co_return warnings;
+  AddProblemsAs(kPostmasterMissing, co_await FindPostmasterWarnings(parts, std::move(lost_postmasters)), &findings);
+  AddProblemsAs(kAliasTargetMissing, co_await FindAliasWarnings(parts), &findings);
+  if (auto ended = co_await record_migrations::WarningsOfEndedSettings(parts->accounts->site()))
+    admin::AddFindings(kSettingEnded, *std::move(ended), &findings);
+  if (auto risk = co_await FindSpaceRisk(parts))
+    admin::AddFinding(risk->needs_action ? kVolumeSpaceAtRisk : kVolumeCopyOnWrite, std::move(risk->text), &findings);
+  AddSigningFindings(*parts, &findings);
+  co_return findings;
 }
 
 }  // namespace node

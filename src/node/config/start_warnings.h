@@ -2,18 +2,14 @@
 // node's status. `posthorn config check` tells the same while the node runs.
 #pragma once
 
-#include <optional>
 #include <vector>
 
+#include "admin/findings/finding.h"
 #include "async/asio.h"
 #include "node/node.h"
-#include "node/storage/volume_space_risk.h"
 #include "routing/problem.h"
 
 namespace node {
-
-// Of the node's volume, as it is now. One that needs no action is a note and no warning.
-async::Task<std::optional<VolumeSpaceRisk>> FindSpaceRisk(Node::Parts* parts);
 
 // Rules and listed senders that are in force but cannot match.
 void AddFilterWarnings(const Node::Parts& parts, std::vector<routing::Problem>* warnings);
@@ -21,8 +17,8 @@ void AddFilterWarnings(const Node::Parts& parts, std::vector<routing::Problem>* 
 // Logs them. When the services are open.
 async::Task<void> LogStartWarnings(Node::Parts* parts);
 
-// By the configuration in force and the accounts there are now.
-async::Task<std::vector<routing::Problem>> FindWarnings(Node::Parts* parts);
+// Judges the configuration in force by the accounts that exist now. May wait for a directory, a leader or the DNS.
+async::Task<admin::Findings> CheckConfiguration(Node::Parts* parts);
 
 // Why volume.size_max has no effect.
 async::Task<std::vector<routing::Problem>> VolumeLimitWarnings(Node::Parts* parts);

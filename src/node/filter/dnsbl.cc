@@ -74,12 +74,16 @@ std::optional<std::string> NoteOnMissingDnsLists(const Node::Parts& parts) {
          "`posthorn filter dnsbl list` shows the offered lists and their terms";
 }
 
-std::vector<routing::Problem> DnsListWarnings(const Node::Parts& parts) {
-  std::vector<routing::Problem> warnings;
+admin::Findings DnsListFindings(const Node::Parts& parts) {
+  admin::Findings findings;
   for (const auto& list : parts.dns_list_monitor->lists()) {
-    if (auto warning = list->Warning()) warnings.push_back({ConfigKeyOf(list->kind()), 0, *std::move(warning)});
+    if (auto warning = list->Warning()) {
+      findings.push_back({.code = admin::FindingCode::kDnsListFailing,
+                          .subject = ConfigKeyOf(list->kind()),
+                          .detail = *std::move(warning)});
+    }
   }
-  return warnings;
+  return findings;
 }
 
 }  // namespace node

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
+#include "admin/findings/finding.h"
 #include "base/result.h"
 #include "filter/dnsbl/list_set.h"
 #include "node/config/config.h"
 #include "node/node_parts.h"
-#include "routing/problem.h"
 
 namespace node {
 
@@ -26,6 +26,6 @@ void FollowAcceptedDnsLists(Node::Parts* parts);
 
 // For `posthorn status`.
 std::optional<std::string> NoteOnMissingDnsLists(const Node::Parts& parts);
-std::vector<routing::Problem> DnsListWarnings(const Node::Parts& parts);
+admin::Findings DnsListFindings(const Node::Parts& parts);
 
 }  // namespace node

@@ -31,7 +31,7 @@ async::Task<std::string> WhyArchiveIsUnusable(const accounts::Site* site, std::s
 
 }  // namespace
 
-async::Task<std::vector<admin::StatusWarning>> FindUnusableArchives(const accounts::Site* site) {
+async::Task<admin::Findings> FindUnusableArchives(const accounts::Site* site) {
   std::set<std::string> archives;
   for (std::string& archive : site->addresses()->ArchivesOf({})) archives.insert(std::move(archive));
   if (const auto domains = co_await accounts::ListAllRows<accounts::Domain>(site->mail)) {
@@ -39,15 +39,15 @@ async::Task<std::vector<admin::StatusWarning>> FindUnusableArchives(const accoun
       if (!domain.archive.empty()) archives.insert(domain.archive);
     }
   }
-  std::vector<admin::StatusWarning> warnings;
+  admin::Findings findings;
   for (const std::string& archive : archives) {
     const std::string why = co_await WhyArchiveIsUnusable(site, archive);
     if (why.empty()) continue;
-    warnings.push_back({.key = "archive",
-                        .text = fmt::format("the archive {} gets no copies, because {}", archive, why),
-                        .is_critical = true});
+    findings.push_back({.code = admin::FindingCode::kArchiveUnusable,
+                        .subject = archive,
+                        .detail = fmt::format("the archive {} gets no copies, because {}", archive, why)});
   }
-  co_return warnings;
+  co_return findings;
 }
 
 }  // namespace node

@@ -1,15 +1,13 @@
 // Notices that an archive will not get its next copy, which no bounce would tell.
 #pragma once
 
-#include <vector>
-
 #include "accounts/site.h"
-#include "admin/commands/status_command.h"
+#include "admin/findings/finding.h"
 
 namespace node {
 
 // Warns of the local archives that cannot take the next copy. One whose partition is unavailable is left out.
 // Thread: the engine's.
-async::Task<std::vector<admin::StatusWarning>> FindUnusableArchives(const accounts::Site* site);
+async::Task<admin::Findings> FindUnusableArchives(const accounts::Site* site);
 
 }  // namespace node

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -20,41 +21,42 @@ namespace {
 constexpr std::chrono::milliseconds kPingWaitMax{900};
 
 async::Task<void> WarnUnlessAnswered(async::Task<base::Result<>> ping, std::string key, std::string name,
-                                     std::vector<admin::StatusWarning>* warnings) {
+                                     admin::Findings* findings) {
   const auto in_time = co_await async::WithDeadline(std::move(ping), kPingWaitMax);
   const base::Result<> answered = in_time ? *in_time : base::Result<>(base::Error(in_time.error()));
   if (answered) co_return;
-  warnings->push_back({.key = std::move(key),
-                       .text = fmt::format("{} does not answer ({}); mail from outside is deferred until it does", name,
-                                           answered.error().message())});
+  findings->push_back({.code = admin::FindingCode::kExternalFilterSilent,
+                       .subject = std::move(key),
+                       .detail = fmt::format("{} does not answer ({}); mail from outside is deferred until it does",
+                                             name, answered.error().message())});
 }
 
 }  // namespace
 
-async::Task<std::vector<admin::StatusWarning>> FindSilentFilters(const Node::Parts* parts) {
+async::Task<admin::Findings> FindSilentFilters(const Node::Parts* parts) {
   namespace guests = filter::guests;
-  std::vector<admin::StatusWarning> warnings;
-  if (!parts->config.filter_enabled) co_return warnings;
+  admin::Findings findings;
+  if (!parts->config.filter_enabled) co_return findings;
   net::DeadlineSweep sweep(co_await asio::this_coro::executor, parts->world.clock);
   const guests::Dial dial = guests::DialSockets(&sweep, std::chrono::ceil<std::chrono::seconds>(kPingWaitMax));
   std::vector<async::Task<void>> pings;
   if (const auto clamd = guests::Endpoint::Parse(parts->config.filter_clamd)) {
     pings.push_back(WarnUnlessAnswered(guests::PingClamd(dial, *clamd), "filter.clamd",
-                                       "ClamAV at " + clamd->ToString(), &warnings));
+                                       "ClamAV at " + clamd->ToString(), &findings));
   }
   const auto rspamd = guests::Endpoint::Parse(parts->config.filter_rspamd);
   if (rspamd && parts->config.filter_milters_defer) {
     pings.push_back(WarnUnlessAnswered(guests::PingRspamd(dial, *rspamd), "filter.rspamd",
-                                       "Rspamd at " + rspamd->ToString(), &warnings));
+                                       "Rspamd at " + rspamd->ToString(), &findings));
   }
   for (const std::string& address : parts->config.filter_milters) {
     const auto milter = guests::Endpoint::Parse(address);
     if (!milter || !parts->config.filter_milters_defer) continue;
     pings.push_back(WarnUnlessAnswered(guests::PingMilter(dial, *milter), "filter.milters",
-                                       "the milter at " + milter->ToString(), &warnings));
+                                       "the milter at " + milter->ToString(), &findings));
   }
   co_await async::SideBySide(std::move(pings));
-  co_return warnings;
+  co_return findings;
 }
 
 }  // namespace node

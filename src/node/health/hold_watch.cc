@@ -11,6 +11,7 @@
 namespace node {
 namespace {
 
+using admin::FindingCode;
 using queue::Hold;
 
 // A smaller number is normal where an administrator or the filter is at work, or spam meets a full mailbox.
@@ -18,7 +19,7 @@ constexpr std::uint64_t kManyRecipients = 1000;
 
 struct HoldWarning {
   Hold hold;
-  std::string_view key;
+  FindingCode code;
   std::uint64_t recipients_min;
   std::string_view what;
   std::string_view remedy;
@@ -27,19 +28,24 @@ struct HoldWarning {
 constexpr std::string_view kReleaseOrRemove = "release or remove them with `posthorn queue`";
 
 constexpr std::array kHoldWarnings = std::to_array<HoldWarning>({
-    {Hold::kFailedArchiveCopy, "archive", 1, "copies for an archive are held because they could not be delivered",
+    {Hold::kFailedArchiveCopy, FindingCode::kArchiveCopiesHeld, 1,
+     "copies for an archive are held because they could not be delivered",
      "`posthorn queue release --hold failed_archive_copy` tries them again, and `posthorn queue replace-archive` sends "
      "them to another archive"},
-    {Hold::kFailedCopy, "sent_copy", 1, "copies of sent mail are held because they could not be delivered",
+    {Hold::kFailedCopy, FindingCode::kSentCopiesHeld, 1,
+     "copies of sent mail are held because they could not be delivered",
      "`posthorn queue release --hold failed_copy` tries them again"},
-    {Hold::kSiteScript, "sieve", 1, "mail that a site script discards is held and does not expire",
+    {Hold::kSiteScript, FindingCode::kDiscardedMailHeld, 1,
+     "mail that a site script discards is held and does not expire",
      "release or remove them with `posthorn queue`, and let the script file what nobody needs, such as duplicates, "
      "into Trash"},
-    {Hold::kLostTicket, "queue", 1, "mail is held because it may have been sent already",
+    {Hold::kLostTicket, FindingCode::kMailHeld, 1, "mail is held because it may have been sent already",
      "release those that `posthorn trace` does not show as sent, and remove the others"},
-    {Hold::kUnbounceable, "queue", kManyRecipients, "much mail has failed and could not be bounced", kReleaseOrRemove},
-    {Hold::kOutgoing, "queue", kManyRecipients, "the filter has stopped much outgoing mail", kReleaseOrRemove},
-    {Hold::kAdministrator, "queue", kManyRecipients, "much mail is on hold", kReleaseOrRemove},
+    {Hold::kUnbounceable, FindingCode::kMailHeld, kManyRecipients, "much mail has failed and could not be bounced",
+     kReleaseOrRemove},
+    {Hold::kOutgoing, FindingCode::kMailHeld, kManyRecipients, "the filter has stopped much outgoing mail",
+     kReleaseOrRemove},
+    {Hold::kAdministrator, FindingCode::kMailHeld, kManyRecipients, "much mail is on hold", kReleaseOrRemove},
 });
 
 // Returns the oldest recipient with this hold, and why its delivery has failed if it has.
@@ -55,18 +61,18 @@ std::string ExampleOf(const queue::MailQueue& queue, Hold hold) {
 
 }  // namespace
 
-std::vector<admin::StatusWarning> WarningsOfHolds(const queue::MailQueue& queue) {
-  std::vector<admin::StatusWarning> warnings;
+admin::Findings FindingsOfHolds(const queue::MailQueue& queue) {
+  admin::Findings findings;
   for (const HoldWarning& warning : kHoldWarnings) {
     if (queue.CountHeld(warning.hold) < warning.recipients_min) continue;
     // The text has no count, so that the nodes of a cluster agree on it while mail is coming.
-    warnings.push_back(
-        {.key = std::string(warning.key),
-         .text = fmt::format("{}{}; `posthorn queue list --hold {}` shows the messages; {}", warning.what,
-                             ExampleOf(queue, warning.hold), ToString(warning.hold), warning.remedy),
-         .is_critical = warning.hold == Hold::kFailedArchiveCopy});
+    findings.push_back(
+        {.code = warning.code,
+         .subject = std::string(ToString(warning.hold)),
+         .detail = fmt::format("{}{}; `posthorn queue list --hold {}` shows the messages; {}", warning.what,
+                               ExampleOf(queue, warning.hold), ToString(warning.hold), warning.remedy)});
   }
-  return warnings;
+  return findings;
 }
 
 void AddHoldMetrics(base::MetricsRegistry* registry, const std::function<std::uint64_t(Hold)>& count) {

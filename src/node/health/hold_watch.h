@@ -3,17 +3,16 @@
 
 #include <cstdint>
 #include <functional>
-#include <vector>
 
-#include "admin/commands/status_command.h"
+#include "admin/findings/finding.h"
 #include "base/metrics.h"
 #include "queue/mail_queue.h"
 
 namespace node {
 
-// Returns a warning for each reason whose recipients wait for an administrator. The quarantine and waiting posts have
+// Returns a finding for each reason whose recipients wait for an administrator. The quarantine and waiting posts have
 // their own, since others decide about those.
-std::vector<admin::StatusWarning> WarningsOfHolds(const queue::MailQueue& queue);
+admin::Findings FindingsOfHolds(const queue::MailQueue& queue);
 
 // `count` returns the recipients that are held for a reason.
 void AddHoldMetrics(base::MetricsRegistry* registry, const std::function<std::uint64_t(queue::Hold)>& count);

@@ -36,15 +36,16 @@ void ApplyNextHopLimits(Node::Parts* parts) {
   parts->queue->SetCaps(parts->next_hops.CapsOfOneIn(std::max(queues, 1u)));
 }
 
-std::vector<admin::StatusWarning> NextHopWarnings(const Node::Parts& parts) {
-  std::vector<admin::StatusWarning> warnings;
+admin::Findings NextHopFindings(const Node::Parts& parts) {
+  admin::Findings findings;
   for (const std::string& server : parts.next_hops.Named()) {
     const std::optional<queue::DestinationStatus> hop = parts.queue->Destination(server);
     std::string why = hop ? WhyMailWaitsFor(*hop) : "";
-    if (!why.empty()) warnings.push_back({.key = "next_hop", .text = std::move(why)});
-    if (warnings.size() == kNextHopWarningsMax) break;
+    if (!why.empty())
+      findings.push_back({.code = admin::FindingCode::kNextHopFailing, .subject = server, .detail = std::move(why)});
+    if (findings.size() == kNextHopWarningsMax) break;
   }
-  return warnings;
+  return findings;
 }
 
 }  // namespace node

@@ -1,9 +1,7 @@
 // The limits of next hops in this node's queue, and what `status` says about mail that waits for one.
 #pragma once
 
-#include <vector>
-
-#include "admin/commands/status_command.h"
+#include "admin/findings/finding.h"
 #include "node/node.h"
 
 namespace node {
@@ -12,6 +10,6 @@ namespace node {
 void ApplyNextHopLimits(Node::Parts* parts);
 
 // For the next hops of the configuration whose last attempt has failed, or whose rate limit delays mail for long.
-std::vector<admin::StatusWarning> NextHopWarnings(const Node::Parts& parts);
+admin::Findings NextHopFindings(const Node::Parts& parts);
 
 }  // namespace node

@@ -196,7 +196,7 @@ class FrontTest(ClusterCase):
 
         def is_told():
             warnings = other.call("cluster.status")["warnings"]
-            return any(re.match(f"node {one.number}: .*raise limits.connections", text) for text in warnings)
+            return any(re.match(f"on nodes? [0-9, ]*{one.number}, .*raise limits.connections", text) for text in warnings)
         with contextlib.ExitStack() as clients:
             for _ in range(34):
                 clients.enter_context(socket.create_connection((one.ip, one.ports["smtp"])))

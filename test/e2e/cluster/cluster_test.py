@@ -120,7 +120,7 @@ class ClusterTest(ClusterCase):
         with self.frozen(second):
             self.send(first, ALICE, "on one")
             self.assertIn("no other replica is in sync", first.run("cluster", "status").stdout)
-            self.assertIn("is stored on this node only", first.run("status").stdout)
+            self.assertIn("no other replica is in sync", first.run("status").stdout)
             self.assertIn("\nposthorn_cluster_one_copy 1\n", self.page(first, "/metrics"))
             self.edit(first, "copies_min = 1", "copies_min = 2")
             first.run("reload")

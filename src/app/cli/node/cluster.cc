@@ -100,6 +100,7 @@ void PrintCluster(const Invocation& invocation, const json::object& status) {
   for (const std::string& warning : TextsOf(status, "warnings"))
     invocation.Print("warning: " + Printable(warning) + "\n");
   for (const std::string& note : TextsOf(status, "notes")) invocation.Print("note: " + Printable(note) + "\n");
+  PrintFindingCodes(invocation, status);
 }
 
 // With all its files. `is_alone`: only this key was asked for.
@@ -375,14 +376,21 @@ std::string ClusterLine(const json::object& status) {
     nodes += 1;
     connections += NumberOf(ObjectOf(node, "load"), "connections");
   }
-  std::string line = fmt::format("nodes: {}; this is node {}; {}; connections at all nodes: {}", nodes,
-                                 NumberOf(status, "node"), CoordinatorText(status), connections);
-  if (!TextsOf(status, "warnings").empty()) line += "; SEE THE WARNINGS of `posthorn cluster status`";
-  return line;
+  return fmt::format("nodes: {}; this is node {}; {}; connections at all nodes: {}", nodes, NumberOf(status, "node"),
+                     CoordinatorText(status), connections);
 }
 
 void PrintSummary(const Invocation& invocation, const json::object& status) {
   if (status.contains("summary")) invocation.Print(Printable(TextOf(status, "summary")) + "\n\n");
+}
+
+void PrintFindingCodes(const Invocation& invocation, const json::object& status) {
+  std::vector<std::string> codes;
+  for (const json::object& finding : RowsOf(status, "findings")) {
+    std::string code = Printable(TextOf(finding, "code"));
+    if (codes.empty() || codes.back() != code) codes.push_back(std::move(code));
+  }
+  if (!codes.empty()) invocation.Print(fmt::format("codes: {}; --json explains them\n", fmt::join(codes, ", ")));
 }
 
 // clang-format off

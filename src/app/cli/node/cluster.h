@@ -11,5 +11,7 @@ namespace app {
 std::string ClusterLine(const boost::json::object& status);
 // The first sentence of that answer, or of one to status.
 void PrintSummary(const Invocation& invocation, const boost::json::object& status);
+// Prints one line with the codes of the findings in either answer, if it has any.
+void PrintFindingCodes(const Invocation& invocation, const boost::json::object& status);
 
 }  // namespace app

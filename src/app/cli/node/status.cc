@@ -146,6 +146,7 @@ void PrintNodeStatus(const Invocation& invocation, const json::object& status) {
     const std::string text = Printable(TextOf(note, "key") + ": " + TextOf(note, "note"));
     invocation.Print("note: " + text + "\n");
   }
+  PrintFindingCodes(invocation, status);
   PrintCorruptions(invocation, ObjectOf(status, "recovery"));
 }
 
