@@ -138,6 +138,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   parts->acme->Start();
   parts->backups->Start();
   parts->jmap->Start();
+  parts->health->Start();
   LogStart(*parts, times);
   co_return std::unique_ptr<Node>(new Node(std::move(parts)));
 }

@@ -104,21 +104,21 @@ Answer ClusterCommands::Join(op::ClusterJoin request) {
   co_return co_await Status();
 }
 
-async::Task<Assessment> ClusterCommands::Assess(OwnFindings::Patience patience) {
-  if (cluster_->member() != nullptr) co_return co_await AssessCluster(cluster_->member(), patience);
-  Findings own = co_await health_.own->Find(patience);
+async::Task<Assessment> ClusterCommands::Assess(ClusterHealth::Question question) {
+  if (cluster_->member() != nullptr) co_return co_await AssessCluster(cluster_->member(), question);
+  Findings own = co_await health_.own->Find(question.patience);
   co_return Assessment{.findings = FindingList(std::move(own))};
 }
 
 Answer ClusterCommands::Status() {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
-  Assessment assessment = co_await AssessCluster(member, OwnFindings::kBrief);
+  Assessment assessment = co_await AssessCluster(member, {.patience = OwnFindings::kBrief});
   co_return std::move(assessment.cluster);
 }
 
 async::Task<Assessment> ClusterCommands::AssessCluster(cluster::member::Member* member,
-                                                       OwnFindings::Patience patience) {
-  ClusterHealth::Collected health = co_await health_.Collect(member, patience);
+                                                       ClusterHealth::Question question) {
+  ClusterHealth::Collected health = co_await health_.Collect(member, question);
   const raft::Index known = member->map().applied();
   cluster::member::CopyCounts counts;
   if (member->copies() != nullptr) counts = co_await member->CountCopies();

@@ -36,7 +36,7 @@ class ClusterCommands {
   void AddTo(CommandTable* table);
 
   // Returns the one list of findings, also on a node that is in no cluster.
-  async::Task<Assessment> Assess(OwnFindings::Patience patience);
+  async::Task<Assessment> Assess(ClusterHealth::Question question);
   // Errors: kNotFound, with what to do.
   Answer Status();
   // Errors: the same.
@@ -57,7 +57,7 @@ class ClusterCommands {
   Answer Prefer(op::ClusterPrefer request);
   Answer BeginMaintenance(op::ClusterMaintenance request);
   Answer EndMaintenance(op::OfNode request);
-  async::Task<Assessment> AssessCluster(cluster::member::Member* member, OwnFindings::Patience patience);
+  async::Task<Assessment> AssessCluster(cluster::member::Member* member, ClusterHealth::Question question);
   // Errors: as Member(), and kBusy while this node does not know the placement.
   base::Result<cluster::member::Member*> InformedMember() const;
 

@@ -21,26 +21,31 @@ namespace {
 
 constexpr std::chrono::seconds kHealthAnswerWaitMax{2};
 
-async::Task<base::Result<json::object>> HealthAnswer(const ClusterHealth* health) {
-  json::object space = co_await health->space();
+async::Task<base::Result<json::object>> HealthAnswer(const ClusterHealth* health, op::NodeHealth request) {
   const Findings findings = co_await health->own->Find(OwnFindings::kRecent);
   json::object answer = NodeFindingsJson(findings);
+  if (request.without_space) co_return answer;
+  json::object space = co_await health->space();
   answer["space"] = std::move(space);
   co_return answer;
 }
 
-async::Task<void> AddOwnHealth(const ClusterHealth* health, raft::NodeId self, OwnFindings::Patience patience,
+async::Task<void> AddOwnHealth(const ClusterHealth* health, raft::NodeId self, ClusterHealth::Question question,
                                ClusterHealth::Collected* found) {
-  json::object space = co_await health->space();
-  found->spaces[self.value()] = std::move(space);
-  Findings findings = co_await health->own->Find(patience);
+  Findings findings = co_await health->own->Find(question.patience);
   for (Finding& finding : findings) finding.node = self.value();
   std::ranges::move(findings, std::back_inserter(found->findings));
+  if (!question.wants_space) co_return;
+  json::object space = co_await health->space();
+  found->spaces[self.value()] = std::move(space);
 }
 
-async::Task<void> AskForHealth(cluster::member::Member* member, raft::NodeId node, ClusterHealth::Collected* found) {
-  const auto line =
-      co_await async::WithDeadline(member->AskToRun(node, R"({"command":"node.health"})"), kHealthAnswerWaitMax);
+async::Task<void> AskForHealth(cluster::member::Member* member, raft::NodeId node, bool wants_space,
+                               ClusterHealth::Collected* found) {
+  // An older node refuses the argument, and is then left out.
+  std::string command =
+      wants_space ? R"({"command":"node.health"})" : R"({"command":"node.health","without_space":true})";
+  const auto line = co_await async::WithDeadline(member->AskToRun(node, std::move(command)), kHealthAnswerWaitMax);
   if (!line) {
     found->findings.push_back({.code = FindingCode::kChecksLate,
                                .detail = "the health check did not answer in time; run `posthorn status` there",
@@ -60,14 +65,13 @@ void ClusterHealth::AddTo(CommandTable* table) const {
   table->Add<op::NodeHealth>(HealthAnswer, this);
 }
 
-async::Task<ClusterHealth::Collected> ClusterHealth::Collect(cluster::member::Member* member,
-                                                             OwnFindings::Patience patience) const {
+async::Task<ClusterHealth::Collected> ClusterHealth::Collect(cluster::member::Member* member, Question question) const {
   Collected found;
   std::vector<async::Task<void>> questions;
-  questions.push_back(AddOwnHealth(this, member->self(), patience, &found));
+  questions.push_back(AddOwnHealth(this, member->self(), question, &found));
   for (const auto& [node, row] : member->map().map().nodes) {
     if (node != member->self() && member->FactsOf(node).is_linked)
-      questions.push_back(AskForHealth(member, node, &found));
+      questions.push_back(AskForHealth(member, node, question.wants_space, &found));
   }
   co_await async::SideBySide(std::move(questions));
   co_return found;

@@ -17,6 +17,10 @@ namespace admin {
 
 // Thread: the node's shard.
 struct ClusterHealth {
+  struct Question {
+    OwnFindings::Patience patience;  // For this node's checks.
+    bool wants_space = true;         // That makes each node count its mail again.
+  };
   struct Collected {
     Findings findings;                                    // All of this node, and what each reachable node has told.
     std::map<std::uint32_t, boost::json::object> spaces;  // By node.
@@ -30,8 +34,8 @@ struct ClusterHealth {
 
   // Adds `node.health`, with which the other nodes ask for this one's findings and space.
   void AddTo(CommandTable* table) const;
-  // `patience` applies to this node's checks. Another node that takes over two seconds becomes a finding.
-  async::Task<Collected> Collect(cluster::member::Member* member, OwnFindings::Patience patience) const;
+  // Another node that takes over two seconds becomes a finding.
+  async::Task<Collected> Collect(cluster::member::Member* member, Question question) const;
 };
 
 }  // namespace admin

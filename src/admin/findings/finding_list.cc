@@ -24,6 +24,10 @@ FindingList::FindingList(Findings findings) {
   }
 }
 
+std::size_t FindingList::Count(FindingCode code) const {
+  return static_cast<std::size_t>(std::ranges::count(entries_, code, &Entry::code));
+}
+
 std::string TextWithNodes(const FindingList::Detail& detail) {
   if (detail.nodes.empty()) return detail.text;
   return fmt::format("on {} {}, {}", detail.nodes.size() == 1 ? "node" : "nodes", fmt::join(detail.nodes, ", "),

@@ -37,6 +37,8 @@ class FindingList {
 
   // Returns the most severe first.
   const std::vector<Entry>& entries() const { return entries_; }
+  // Returns how many subjects have a finding with this code.
+  std::size_t Count(FindingCode code) const;
 
  private:
   std::vector<Entry> entries_;

@@ -345,6 +345,7 @@ struct NodeErasure : Request {
 
 struct NodeHealth : Request {
   static constexpr Declaration kDeclaration{"node.health", kReads, "List this node's findings and its space", nullptr};
+  bool without_space = Flag("without_space");
 };
 
 struct NodeOperations : Request {

@@ -103,7 +103,7 @@ async::Task<admin::Findings> RefreshJoinGate(Node::Parts* parts) {
 }  // namespace
 
 HealthChecks::HealthChecks(Node::Parts* parts)
-    : stranded_(parts->accounts->site()), own_(parts->executor(), parts->world.clock) {
+    : stranded_(parts->accounts->site()), own_(parts->executor(), parts->world.clock), watch_(parts) {
   own_.AddSource([parts] { return parts->accounts->Findings(); });
   for (const auto source : {FindingsOfVolume, FindingsOfIndexes, FindingsOfDelivery, FindingsOfFilter,
                             FindingsOfAdmission, FindingsOfSystem, FindingsOfMember, FindingsOfBackups})
@@ -125,6 +125,7 @@ HealthChecks::HealthChecks(Node::Parts* parts)
 }
 
 async::Task<void> HealthChecks::Stop() {
+  co_await watch_.Stop();
   co_await own_.Stop();
 }
 

@@ -4,6 +4,7 @@
 #include "admin/accounts/forward_search.h"
 #include "admin/findings/own_findings.h"
 #include "async/asio.h"
+#include "node/health/finding_watch.h"
 #include "node/node.h"
 
 namespace node {
@@ -11,11 +12,12 @@ namespace node {
 // A service contributes its findings through a source or a check that the constructor adds to `own()`.
 //
 // Thread: the engine's. Made after the account service, and asked only when all services are made. Registers its
-// metrics. Await Stop() before any other service stops.
+// metrics. Start() last, and await Stop() before any other service stops.
 class HealthChecks {
  public:
   explicit HealthChecks(Node::Parts* parts);
 
+  void Start() { watch_.Start(); }
   async::Task<void> Stop();
 
   admin::OwnFindings* own() { return &own_; }
@@ -23,6 +25,7 @@ class HealthChecks {
  private:
   admin::StrandedMail stranded_;  // Remembers how far its search has come.
   admin::OwnFindings own_;
+  FindingWatch watch_;
 };
 
 }  // namespace node

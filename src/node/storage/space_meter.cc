@@ -25,7 +25,7 @@ namespace json = boost::json;
 
 constexpr std::chrono::minutes kUsageMeasuredEvery{1};
 constexpr std::chrono::minutes kUsageSavedEvery{10};
-// Time enough to order a disk, as in the alert PosthornVolumeWillBeFull.
+// Time enough to order a disk.
 constexpr std::chrono::days kWarnedBeforeFull{14};
 constexpr std::chrono::years kForecastMax{100};
 

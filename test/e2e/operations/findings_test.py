@@ -13,6 +13,8 @@ from fixtures.posthorn_node import wait_until
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import ClusterNode
 
+os.environ["POSTHORN_TEST_ROUND_MS"] = "300"
+
 
 def findings_of(node: ClusterNode, code: str, call: str = "status") -> list[Json]:
     return [row for row in node.call(call)["findings"] if row["code"] == code]
@@ -28,6 +30,10 @@ class ClusterTest(OrganisationCase):
         def await_at_all(expected: list[list[int]]) -> None:
             for node in self.nodes:
                 wait_until(functools.partial(lambda asked: nodes_with_copy(asked) == expected, node), f"{expected}", PATIENCE)
+
+        def await_metric(expected: int) -> None:
+            name = 'posthorn_findings{code="restore_left_copy",severity="warning"}'
+            wait_until(lambda: [self.metric(node, name) for node in self.nodes] == [expected] * 3, "the metric", PATIENCE)
         self.start()
         first, second, _ = self.nodes
         copy = pathlib.Path(second.folder, "volume.mffs.before-restore")
@@ -40,8 +46,10 @@ class ClusterTest(OrganisationCase):
         self.assertIn("warning: restore: a restore has left", second.run("status").stdout)
         self.assertIn("warning: cluster: on node 2, a restore has left", first.run("status").stdout)
         self.assertRegex(first.run("cluster", "status").stdout, r"(?s)warning: on node 2, a restore has left.*\ncodes: .*restore_left_copy")
+        await_metric(1)
         copy.unlink()
         await_at_all([])
+        await_metric(0)
 
 
 if __name__ == "__main__":

@@ -23,21 +23,18 @@ from fixtures.run_tests import run_tests
 PROMTOOL = shutil.which("promtool", path=os.pathsep.join([PEERS, os.environ["PATH"]]))
 EXPIRY = "posthorn_tls_certificate_expiry_time_seconds"
 BACKUP = "posthorn_backup_last_success_time_seconds"
-SCHEDULED, PROBLEM = "posthorn_backup_scheduled", 'posthorn_backup_problem{{problem="{}"}}'.format
+FINDING = 'posthorn_findings{{code="{}",severity="{}"}}'.format
 WAITING, HELD = (f'posthorn_queue_oldest_mail_age_seconds{{state="{state}"}}' for state in ("waiting", "held"))
 HOUR, DAY = 3600, 86400
 UP = "up"
 SCRUB = "posthorn_scrub_last_pass_time_seconds"
 LIVE, CAPACITY = (f'posthorn_volume_bytes{{kind="{kind}"}}' for kind in ("live", "capacity"))
-FULL_IN = "posthorn_volume_full_in_seconds"
 BOUNCED, DELIVERED = 'posthorn_notices_total{action="failed"}', 'posthorn_deliveries_total{to="next_hop",outcome="delivered"}'
 DNS_FAILED, DNS_ANSWERED = (f'posthorn_dns_questions_total{{result="{result}"}}' for result in ("failed", "answered"))
 DANE_FAILED, DANE_VERIFIED = (f'posthorn_next_hop_tls_policies_total{{policy="dane",result="{r}"}}' for r in ("failed", "verified"))
 MEMORY, MEMORY_MAX = "posthorn_process_resident_memory_bytes", "posthorn_process_memory_limit_bytes"
 FDS, FDS_MAX = "posthorn_process_open_fds", "posthorn_process_max_fds"
 UNDER_REPLICATED, NODES = "posthorn_cluster_partitions_under_replicated", "posthorn_cluster_nodes"
-NO_ROOM = 'posthorn_cluster_losses_without_room{{kind="{}"}}'.format
-FAILED_COPIES = 'posthorn_queue_held_recipients{hold="failed_archive_copy"}'
 
 # promtool's clock begins in 1970. A series has a sample every five minutes, and is a number or in promtool's notation.
 STEPS = 18
@@ -65,28 +62,16 @@ def lasting(series):
 # For each alert, the differences from a healthy node that make it fire, and similar ones that make no alert fire.
 CASES = {
     "PosthornDown": ([{UP: 0}], [{UP: f"1+0x{STEPS - 1} 0"}]),
-    "PosthornIsOverloaded": lasting('posthorn_overload_pressure{of="disk"}'),
+    "PosthornCriticalFinding": lasting(FINDING("volume_full", "critical")),
+    "PosthornFinding": ([{FINDING("backup_failed", "warning"): 1}],
+                        [{FINDING("backup_failed", "warning"): BRIEFLY}, {FINDING("backup_pending", "note"): 1}]),
     "PosthornCommitsAreSlow": ([commits(fast=40, slow=60)], [commits(fast=60, slow=40)]),
-    "PosthornClockJumped": ([{"posthorn_clock_jump_seconds": by} for by in (60, -60)], [{"posthorn_clock_jump_seconds": 0}]),
     "PosthornCertificateExpires": ([{EXPIRY: NOW + 13 * DAY}], [{EXPIRY: NOW + 15 * DAY}]),
-    "PosthornMigrationStuck": lasting("posthorn_migrations_stuck"),
-    "PosthornRenewalFails": lasting("posthorn_acme_renewal_failing"),
     "PosthornVolumeFillsUp": ([{LIVE: 81, CAPACITY: 100}], [{LIVE: 79, CAPACITY: 100}]),
-    "PosthornVolumeWillBeFull": ([{FULL_IN: 13 * DAY}], [{FULL_IN: 15 * DAY}, {FULL_IN: -1}]),
-    "PosthornVolumeCannotGrow": lasting("posthorn_volume_growth_blocked"),
-    "PosthornVolumeIsFull": ([{'posthorn_volume_refuses{mail="suspect"}': 1}], [{'posthorn_volume_refuses{mail="suspect"}': 0}]),
-    "PosthornReplicasAreFull": lasting("posthorn_deferring_for_space"),
     "PosthornMemoryIsShort": ([{MEMORY: 81, MEMORY_MAX: 100}], [{MEMORY: 79, MEMORY_MAX: 100}]),
     "PosthornDescriptorsAreShort": ([{FDS: 81, FDS_MAX: 100}], [{FDS: 79, FDS_MAX: 100}]),
-    "PosthornArchiveDropsCopies": ([{FAILED_COPIES: BRIEFLY}], [{FAILED_COPIES: 0}]),
-    "PosthornQuarantineGrows": lasting("posthorn_quarantine_growing"),
-    "PosthornPartitionsHaveNoLeader": lasting("posthorn_cluster_partitions_leaderless"),
     "PosthornPartitionsLackReplicas": ([{UNDER_REPLICATED: 1, NODES: 3}],
                                        [{UNDER_REPLICATED: 1, NODES: 2}, {UNDER_REPLICATED: BRIEFLY, NODES: 3}]),
-    "PosthornCannotLoseNode": lasting('posthorn_cluster_fatal_losses{kind="node"}'),
-    "PosthornCannotLoseZone": lasting('posthorn_cluster_fatal_losses{kind="zone"}'),
-    "PosthornNoRoomToRebuild": ([{NO_ROOM("node"): 1}], [{NO_ROOM("node"): BRIEFLY}, {NO_ROOM("zone"): 1}]),
-    "PosthornIndexFails": lasting("posthorn_index_failed"),
     "PosthornDiskFails": ([{"posthorn_volume_read_only": 1}, {"posthorn_volume_corrupt_blocks_total": 1},
                            {"posthorn_scrub_bad_sectors_total": 1}, {"posthorn_log_damaged_entries": 1},
                            {"posthorn_log_mails_mended_total": 1}], [{"posthorn_scrub_read_bytes_total": RISING}]),
@@ -94,13 +79,6 @@ CASES = {
                                 [{'posthorn_store_refusals_total{protocol="imap",reason="failed"}': BRIEFLY},
                                  {'posthorn_store_refusals_total{protocol="imap",reason="over_quota"}': RISING}]),
     "PosthornScrubIsOld": ([{SCRUB: NOW - 22 * DAY}], [{SCRUB: NOW - 20 * DAY}]),
-    "PosthornBackupIsOld": ([{BACKUP: NOW - 27 * HOUR}], [{BACKUP: NOW - 25 * HOUR}, {BACKUP: NOW - 27 * HOUR, SCHEDULED: 1}]),
-    "PosthornBackupIsMissing": ([{BACKUP: 0, "job": "alone"}], [{BACKUP: 0}]),
-    "PosthornBackupIsOverdue": ([{PROBLEM(name): 1, SCHEDULED: 1} for name in ("run_overdue", "paused", "wrong_node")],
-                                [{PROBLEM("run_overdue"): 1}, {PROBLEM("paused"): BRIEFLY, SCHEDULED: 1}]),
-    "PosthornBackupFails": ([{PROBLEM("run_failed"): 1}, {PROBLEM("verify_failed"): 1}], [{PROBLEM("run_failed"): BRIEFLY}]),
-    "PosthornBackupHasLostData": ([{PROBLEM("damaged"): 1}], [{PROBLEM("damaged"): 0}]),
-    "PosthornDrillFails": ([{PROBLEM("drill_failed"): 1}, {PROBLEM("drill_overdue"): 1}], [{PROBLEM("drill_failed"): BRIEFLY}]),
     "PosthornMailIsStuck": ([{WAITING: 5 * HOUR}], [{WAITING: 3 * HOUR, HELD: DAY}]),
     "PosthornMailBounces": ([{BOUNCED: per_hour(30), DELIVERED: per_hour(100)}],
                             [{BOUNCED: per_hour(30), DELIVERED: per_hour(200)}, {BOUNCED: per_hour(5)}]),
@@ -113,23 +91,19 @@ CASES = {
     "PosthornLoginsFail": ([{'posthorn_logins_total{protocol="imap",result="wrong"}': per_hour(1200)}],
                            [{'posthorn_logins_total{protocol="imap",result="wrong"}': per_hour(800),
                              'posthorn_logins_total{protocol="imap",result="ok"}': per_hour(5000)}]),
-    "PosthornDnsblFails": ([{'posthorn_filter_dns_lists{state="refused"}': 1}], [{'posthorn_filter_dns_lists{state="working"}': 1}]),
     "PosthornExternalFilterFails": ([{'posthorn_filter_others_total{filter="clamd",outcome="silent"}': BRIEFLY}],
                                     [{'posthorn_filter_others_total{filter="clamd",outcome="answered"}': RISING}]),
     "PosthornNodeIsMissing": lasting("posthorn_cluster_nodes_silent"),
-    "PosthornMailHasOneReplica": lasting("posthorn_cluster_one_copy"),
     "PosthornLeadersKeepChanging": ([{"posthorn_cluster_elections_total": RISING}], [{"posthorn_cluster_elections_total": BRIEFLY}]),
-    "PosthornConfigurationDiffers": lasting("posthorn_cluster_config_differences"),
-    "PosthornClocksDiffer": ([{"posthorn_cluster_clock_skew_seconds": 5}], [{"posthorn_cluster_clock_skew_seconds": 4}]),
 }
 
 
-def input_series(instance, samples, job="posthorn"):
+def input_series(instance, samples):
     """The samples as promtool takes them, with the labels that a scrape adds."""
     series = []
     for name, value in samples.items():
         metric, _, labels = name.rstrip("}").partition("{")
-        series.append({"series": f'{metric}{{job="{job}",instance="{instance}",{labels}}}',
+        series.append({"series": f'{metric}{{job="posthorn",instance="{instance}",{labels}}}',
                        "values": value if isinstance(value, str) else f"{value:.0f}+0x{STEPS}"})
     return series
 
@@ -230,7 +204,8 @@ class MetricsTest(unittest.TestCase):
 
     def test_the_alert_rules_are_quiet_for_a_healthy_node_and_each_fires_for_its_cause(self):
         self.assertCountEqual(CASES, ALERTS)
-        healthy = self.samples() | {EXPIRY: 60 * DAY, BACKUP: 1, UP: 1}
+        healthy = {name: 0 if name.startswith("posthorn_findings") else value for name, value in self.samples().items()}
+        healthy |= {EXPIRY: 60 * DAY, UP: 1}
         # Each case is an instance. To save time, it has only the metrics of its own alert.
         series, firing = input_series("healthy", healthy), []
         for alert, (causes, harmless) in CASES.items():
@@ -239,9 +214,8 @@ class MetricsTest(unittest.TestCase):
             read = {name: value for name, value in healthy.items() if name.partition("{")[0] in words}
             for number, changes in enumerate(causes + harmless):
                 samples = read | changes
-                job = samples.pop("job", "posthorn")
                 self.assertLessEqual(set(samples), set(healthy))
-                series += input_series(f"{alert}-{number}", samples, job)
+                series += input_series(f"{alert}-{number}", samples)
             firing += [f'{{alertname="{alert}",instance="{alert}-{number}"}}' for number in range(len(causes))]
         self.evaluate(series, {'count by (alertname, instance) (ALERTS{alertstate="firing"})': firing})
 
