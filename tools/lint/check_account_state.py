@@ -8,7 +8,7 @@ import sys
 TABLE = "accounts/account_state.cc"
 # These belong to the site or to a domain, and name no account.
 OF_NO_ACCOUNT = {"backup-token/", "backups/", "domain/", "domain-id/", "domain-rename/", "policy/", "reports/", "site-id/",
-                 "dns-lists/", "migrated/", "missing-accounts/", "secret/web-push-key", "stamp/", "statistics/"}
+                 "dns-lists/", "findings/", "migrated/", "missing-accounts/", "secret/web-push-key", "stamp/", "statistics/"}
 RECORD = re.compile(r"^ +static constexpr std::string_view kName = ([^;]+);(?:(?!\n};).)*?kRecordVersion", re.MULTILINE | re.DOTALL)
 CONSTANT = re.compile(r'constexpr std::string_view (k\w+) = ("[^"]*");')
 

@@ -140,7 +140,10 @@ async::Task<Assessment> ClusterCommands::AssessCluster(cluster::member::Member* 
   FindingList list(std::move(findings));
   AddFindingsToClusterStatus(list, &status);
   SummarizeCluster(status).AddTo(&status);
-  co_return Assessment{.findings = std::move(list), .self = member->self().value(), .cluster = std::move(status)};
+  co_return Assessment{.findings = std::move(list),
+                       .self = member->self().value(),
+                       .has_all_nodes = health.has_all_nodes,
+                       .cluster = std::move(status)};
 }
 
 Answer ClusterCommands::Share() {

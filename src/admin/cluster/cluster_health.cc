@@ -52,7 +52,10 @@ async::Task<void> AskForHealth(cluster::member::Member* member, raft::NodeId nod
                                .node = node.value()});
   }
   // A lost link has a finding of its own.
-  if (!line || !*line) co_return;
+  if (!line || !*line) {
+    found->has_all_nodes = false;
+    co_return;
+  }
   const base::Result<json::object> answer = ParseAnswer(**line);
   if (!answer) co_return;
   std::ranges::move(ReadNodeFindings(*answer, node.value()), std::back_inserter(found->findings));
@@ -70,8 +73,12 @@ async::Task<ClusterHealth::Collected> ClusterHealth::Collect(cluster::member::Me
   std::vector<async::Task<void>> questions;
   questions.push_back(AddOwnHealth(this, member->self(), question, &found));
   for (const auto& [node, row] : member->map().map().nodes) {
-    if (node != member->self() && member->FactsOf(node).is_linked)
+    if (node == member->self()) continue;
+    if (member->FactsOf(node).is_linked) {
       questions.push_back(AskForHealth(member, node, question.wants_space, &found));
+    } else if (row.state != cluster::map::Node::State::kRemoved) {
+      found.has_all_nodes = false;
+    }
   }
   co_await async::SideBySide(std::move(questions));
   co_return found;

@@ -24,6 +24,7 @@ struct ClusterHealth {
   struct Collected {
     Findings findings;                                    // All of this node, and what each reachable node has told.
     std::map<std::uint32_t, boost::json::object> spaces;  // By node.
+    bool has_all_nodes = true;                            // Every node that is not removed has answered.
   };
 
   OwnFindings* own;

@@ -24,6 +24,7 @@ namespace admin {
 struct Assessment {
   FindingList findings;
   std::uint32_t self = 0;         // The node's number, or 0 without a cluster.
+  bool has_all_nodes = true;      // Every node has told its findings.
   boost::json::object cluster{};  // The answer of `cluster status`, or empty without a cluster.
 };
 

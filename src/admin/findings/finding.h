@@ -125,12 +125,20 @@ enum class FindingScope : std::uint8_t {
   kCluster,  // Each node finds it in its own view of the cluster.
 };
 
+// Whether the administrators get a mail about the finding.
+enum class FindingMail : std::uint8_t {
+  kNever,
+  kBeginAndEnd,
+  kEndOnly,  // Its service sends the first mail itself, because that must go earlier.
+};
+
 // A row of the table.
 struct FindingKind {
   FindingCode code;
   std::string_view name;  // A released name never changes.
   FindingSeverity severity;
   FindingScope scope;
+  FindingMail mail;
   std::string_view key;  // `status` prints it before the text. If it is empty, the subject takes its place.
   std::string_view meaning;
   std::string_view remedy;

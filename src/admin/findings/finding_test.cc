@@ -18,13 +18,18 @@ std::string_view NameOfFindingScope(FindingScope scope) {
   return scope == FindingScope::kSite ? "site" : "cluster";
 }
 
+std::string_view NameOfFindingMail(FindingMail mail) {
+  if (mail == FindingMail::kNever) return "no";
+  return mail == FindingMail::kBeginAndEnd ? "yes" : "at its end";
+}
+
 std::string FindingTableAsMarkdown() {
   std::map<std::string_view, FindingKind> by_name;
   for (const FindingKind& kind : FindingKinds()) by_name.emplace(kind.name, kind);
-  std::string table = "| Code | Severity | Scope | Meaning | Remedy |\n| --- | --- | --- | --- | --- |\n";
+  std::string table = "| Code | Severity | Scope | Mail | Meaning | Remedy |\n| --- | --- | --- | --- | --- | --- |\n";
   for (const auto& [name, kind] : by_name) {
-    table += fmt::format("| `{}` | {} | {} | {} | {} |\n", name, ToString(kind.severity),
-                         NameOfFindingScope(kind.scope), kind.meaning, kind.remedy);
+    table += fmt::format("| `{}` | {} | {} | {} | {} | {} |\n", name, ToString(kind.severity),
+                         NameOfFindingScope(kind.scope), NameOfFindingMail(kind.mail), kind.meaning, kind.remedy);
   }
   return table;
 }

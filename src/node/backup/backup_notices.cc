@@ -3,29 +3,15 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
-#include <string>
-#include <utility>
 
 #include <fmt/format.h>
 
 #include "base/log.h"
-#include "base/printable.h"
 #include "node/backup/backup_service.h"
-#include "node/health/administrator_mail.h"
 #include "node/node_parts.h"
 
 namespace node {
 namespace {
-
-async::Task<base::Result<>> MailBackupProblems(Node::Parts* parts, std::vector<BackupFinding> findings) {
-  std::string text = "The backups of this site need attention:\n\n";
-  for (const BackupFinding& one : findings) text += fmt::format("  - {}\n", base::ReplaceUnprintable(one.text, "?"));
-  text +=
-      "\nThe console's page \"Backups\" and `posthorn backup status` show the details.\n"
-      "This mail is not repeated while the problem lasts.\n";
-  co_return co_await MailAdministrators(parts, "Backups need attention on " + parts->config.HostName(),
-                                        std::move(text));
-}
 
 double UnixTimeOfLastSuccess(const Node::Parts* parts, WorkKind kind) {
   const base::WallTime time = parts->backups->Rules().LastSuccess(kind, kAnyTarget).value_or(base::WallTime());
@@ -60,16 +46,9 @@ void LogOutcome(const WorkOutcome& outcome) {
                                           {"do", "see `posthorn backup status`"}});
 }
 
-async::Task<void> ReportBackupProblems(Node::Parts* parts, std::vector<BackupFinding> findings) {
-  for (const BackupFinding& one : findings) {
-    base::LogWarning("backup_problem",
-                     {{"problem", kBackupProblemNames.at(static_cast<std::size_t>(one.problem))}, {"why", one.text}});
-  }
-  // Whoever has restored the site has just been told.
-  std::erase_if(findings, [](const BackupFinding& one) { return one.problem == BackupProblem::kPaused; });
-  if (findings.empty() || parts->config.backup_schedule.empty()) co_return;
-  const base::Result<> mailed = co_await MailBackupProblems(parts, std::move(findings));
-  if (!mailed) base::LogWarning("backup_notice_failed", {{"why", mailed.error().message()}});
+void LogProblem(const BackupFinding& finding) {
+  base::LogWarning("backup_problem", {{"problem", kBackupProblemNames.at(static_cast<std::size_t>(finding.problem))},
+                                      {"why", finding.text}});
 }
 
 void AddBackupMetrics(Node::Parts* parts) {

@@ -1,9 +1,6 @@
-// How the operator hears of backups without asking: log events, mail to the administrators, and metrics.
+// How the operator hears of backups without asking: log events and metrics.
 #pragma once
 
-#include <vector>
-
-#include "async/asio.h"
 #include "node/backup/backup_record.h"
 #include "node/backup/backup_rules.h"
 #include "node/node.h"
@@ -11,9 +8,7 @@
 namespace node {
 
 void LogOutcome(const WorkOutcome& outcome);
-
-// Logs each problem. If the site has a schedule, it also mails them to all with the role `admin`, or to the postmaster.
-async::Task<void> ReportBackupProblems(Node::Parts* parts, std::vector<BackupFinding> findings);
+void LogProblem(const BackupFinding& finding);
 
 // They read `parts->backups` when they are asked for.
 void AddBackupMetrics(Node::Parts* parts);

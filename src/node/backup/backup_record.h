@@ -108,7 +108,7 @@ struct BackupRecord {
   std::optional<WorkClaim> claim;
   std::string restored_run;             // From which the site was last restored.
   bool is_paused = false;               // By that restore.
-  std::uint32_t reported_problems = 0;  // A bit for each BackupProblem that the administrators were mailed about.
+  std::uint32_t reported_problems = 0;  // A bit for each BackupProblem that has been logged.
   BackupDamage damage{};
 
   // Makes room by dropping old details, and then old outcomes. It keeps the last outcome and the last success of each

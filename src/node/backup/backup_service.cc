@@ -365,7 +365,7 @@ Task<Result<>> BackupService::ReleaseIfAbandoned(WorkClaim claim) {
   co_return Result<>();
 }
 
-// The record changes first, so that a failover or an error loses a mail rather than repeats it without end.
+// The record changes first, so that a failover or an error loses a log line rather than repeats it without end.
 Task<Result<>> BackupService::ReportNewProblems(BackupRules rules) {
   std::vector<BackupFinding> findings = rules.Findings();
   std::erase_if(findings, [](const BackupFinding& one) { return !one.is_warning; });
@@ -378,9 +378,9 @@ Task<Result<>> BackupService::ReportNewProblems(BackupRules rules) {
     record->reported_problems = problems;
     return {};
   }));
-  std::erase_if(findings,
-                [&](const BackupFinding& one) { return (rules.record.reported_problems & bit_of(one)) != 0; });
-  co_await ReportBackupProblems(parts_, std::move(findings));
+  for (const BackupFinding& one : findings) {
+    if ((rules.record.reported_problems & bit_of(one)) == 0) LogProblem(one);
+  }
   co_return Result<>();
 }
 

@@ -127,9 +127,8 @@ class OneNodeTest(ScheduleCase):
         self.assertTrue(-60 < self.seconds_until("next_backup") <= 24 * 3600)
         self.assertEqual(self.problems(), [])
 
-    def test_a_failure_warns_mails_once_and_is_retried_later(self) -> None:
+    def test_a_failure_warns_and_is_retried_later(self) -> None:
         self.start()
-        self.posthorn("role", "set", BOB, "admin")
         pathlib.Path(self.target).write_text("no folder")
         self.configure(target=self.target, schedule=far_from_now(), drill_schedule="")
         self.await_history(("run", "failed"))
@@ -152,7 +151,6 @@ class OneNodeTest(ScheduleCase):
         for command in (["backup"], ["backup", "verify"], ["backup", "drill"]):
             self.fails("missing.key", *command, self.target + "-elsewhere", "--key-file", os.path.join(self.folder, "missing.key"))
         self.assertEqual(self.problems(), [])
-        self.await_subjects(BOB, f"Backups need attention on {status['hostname']}")
 
     def test_a_job_yields_ends_with_its_node_and_is_made_up(self) -> None:
         self.start()

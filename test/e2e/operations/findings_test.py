@@ -1,4 +1,4 @@
-"""One list of findings: what any node finds shows at every other."""
+"""One list of findings: what any node finds shows at every other, and the administrators get one mail at each end."""
 
 import functools
 import os
@@ -6,18 +6,33 @@ import pathlib
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from backup.schedule_test import ScheduleCase, far_from_now
 from fixtures.cluster_case import PATIENCE, run_cluster_tests
-from fixtures.organisation import Json, OrganisationCase
+from fixtures.organisation import BOB, Json, OrganisationCase
 from fixtures.posthorn_node import wait_until
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import ClusterNode
+from cluster_nodes import ClusterNode, settle
 
 os.environ["POSTHORN_TEST_ROUND_MS"] = "300"
 
 
 def findings_of(node: ClusterNode, code: str, call: str = "status") -> list[Json]:
     return [row for row in node.call(call)["findings"] if row["code"] == code]
+
+
+class OneNodeTest(ScheduleCase):
+    def test_a_failed_backup_is_mailed_and_so_is_its_end_after_a_restart(self) -> None:
+        self.start()
+        self.posthorn("role", "set", BOB, "admin")
+        pathlib.Path(self.target).write_text("no folder")
+        self.configure(target=self.target, schedule=far_from_now(), drill_schedule="")
+        subject = f"Posthorn at {self.node.call('status')['hostname']}: backup_failed"
+        self.await_subjects(BOB, f"{subject} found")
+        self.restart()
+        os.remove(self.target)
+        self.posthorn("backup", "start", "--wait")
+        self.await_subjects(BOB, f"{subject} found", f"{subject} resolved")
 
 
 class ClusterTest(OrganisationCase):
@@ -50,6 +65,21 @@ class ClusterTest(OrganisationCase):
         copy.unlink()
         await_at_all([])
         await_metric(0)
+
+    def test_a_lost_node_is_mailed_once_for_the_site(self) -> None:
+        def mailed() -> list[str]:
+            """Other findings of a slow failover may share these mails."""
+            texts = [str(mail.get_payload(decode=True)) for mail in self.mails(BOB).values()]
+            return ["begun" if "has been unreachable" in text else "ended" for text in texts if "node_unreachable (" in text]
+        self.start()
+        self.posthorn("role", "set", BOB, "admin")
+        home = settle(self.nodes)
+        (victim,) = (node for node in self.nodes if node not in (home, self.node))
+        self.assertEqual(victim.stop(), 0)
+        wait_until(mailed, "the first mail", PATIENCE)
+        victim.start()
+        wait_until(lambda: len(mailed()) > 1, "the second mail", PATIENCE)
+        self.assertEqual(mailed(), ["begun", "ended"])
 
 
 if __name__ == "__main__":
