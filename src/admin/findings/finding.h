@@ -104,6 +104,7 @@ enum class FindingCode : std::uint8_t {
   kVolumeSpaceAtRisk,
   kDnsListFailing,
   kExternalFilterSilent,
+  kBackupTargetLost,
   kChecksLate,
   kVolumeCopyOnWrite,
   kClientsMasked,

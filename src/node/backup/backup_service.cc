@@ -94,11 +94,13 @@ BackupService::BackupService(Node::Parts* parts)
       key_id_(ReadBackupKeyId(parts->config.backup_key_file)),
       unscheduled_at_(parts->world.clock->SteadyNow()),
       jobs_(parts),
+      target_watch_(parts),
       tasks_(parts->executor(), "backup schedule") {}
 
 void BackupService::Start() {
   tasks_.Spawn(KeepSchedule());
   tasks_.Spawn(KeepRepairingMail(parts_));
+  tasks_.Spawn(target_watch_.Run());
 }
 
 Task<void> BackupService::Stop() {

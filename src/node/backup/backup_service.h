@@ -16,6 +16,7 @@
 #include "node/backup/backup_record.h"
 #include "node/backup/backup_rules.h"
 #include "node/backup/restored_site.h"
+#include "node/health/target_watch.h"
 #include "node/node.h"
 
 namespace node {
@@ -38,11 +39,14 @@ class BackupService {
 
   // 0 without a cluster.
   std::uint32_t self() const;
+  // Returns whether this node runs the schedule.
+  bool IsRunner() const;
   // Has `node` answer an internal call. Errors: the call's, and kBusy (it cannot be reached).
   admin::Answer AskNode(std::uint32_t node, std::string call, admin::Arguments arguments) const;
   // The job as its node shows it. Errors: also kNotFound.
   admin::Answer AskForJob(std::string id) const;
   BackupJobs* jobs() { return &jobs_; }
+  const TargetWatch& target_watch() const { return target_watch_; }
 
   struct Order {
     WorkKind kind = WorkKind::kRun;
@@ -66,7 +70,6 @@ class BackupService {
   std::optional<std::uint32_t> FolderNode() const;
   // Notes the time of a run in a file, while the record cannot be written.
   async::Task<base::Result<>> ReportUnrecordedRun();
-  bool IsRunner() const;
   async::Task<base::Result<>> Change(RecordChange change) const;
 
   async::Task<void> KeepSchedule();
@@ -85,6 +88,7 @@ class BackupService {
   base::SteadyTime unscheduled_at_;               // When this node last had no schedule.
   std::optional<base::SteadyTime> silent_since_;  // The node that has the claim.
   BackupJobs jobs_;
+  TargetWatch target_watch_;
   async::TaskGroup tasks_;
 };
 

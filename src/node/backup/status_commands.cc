@@ -168,7 +168,7 @@ void AddBackupStatusCommands(Node::Parts* parts) {
 }
 
 admin::Findings FindingsOfBackups(const Node::Parts& parts) {
-  admin::Findings findings;
+  admin::Findings findings = parts.backups->target_watch().Findings();
   for (const BackupFinding& one : parts.backups->Rules().Findings())
     admin::AddFinding(CodeOfBackupFinding(one), one.text, &findings);
   return findings;

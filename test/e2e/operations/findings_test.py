@@ -34,6 +34,19 @@ class OneNodeTest(ScheduleCase):
         self.posthorn("backup", "start", "--wait")
         self.await_subjects(BOB, f"{subject} found", f"{subject} resolved")
 
+    def test_a_lost_backup_target_is_noticed_before_the_next_run(self) -> None:
+        self.start()
+        self.configure(target=self.target, schedule=far_from_now(), drill_schedule="")
+        self.await_history(("run", "ok"))
+        # An unmounted disk leaves an empty folder.
+        os.rename(self.target, self.target + "-away")
+        os.mkdir(self.target)
+        wait_until(lambda: findings_of(self.node, "backup_target_lost"), "the finding", PATIENCE)
+        self.assertIn(f"warning: backup.target: the backups at {self.target} cannot be listed", self.posthorn("status"))
+        os.rename(self.target + "-away", self.target)
+        wait_until(lambda: not findings_of(self.node, "backup_target_lost"), "its end", PATIENCE)
+        self.assertEqual(self.history(), [("run", "ok")])
+
 
 class ClusterTest(OrganisationCase):
     node_count = 3

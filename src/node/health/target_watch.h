@@ -1,0 +1,49 @@
+// TargetWatch: notices between two scheduled runs that the backup target is gone.
+// docs/reference/backup.md, "Problems"
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "admin/findings/finding.h"
+#include "async/asio.h"
+#include "base/clock.h"
+#include "node/node.h"
+
+namespace node {
+
+// The node that runs the schedule lists the target's backups in a job, as the console does. A mount that hangs thus
+// blocks no thread of the node.
+//
+// Thread: the engine's. It is a part of the BackupService, which runs Run() in one of its tasks.
+class TargetWatch {
+ public:
+  explicit TargetWatch(Node::Parts* parts) : parts_(parts) {}
+
+  // Ends only when it is cancelled.
+  async::Task<void> Run();
+  admin::Findings Findings() const;
+
+ private:
+  // A failed listing says nothing about another target, nor about the time after a later backup.
+  struct Watched {
+    std::uint32_t target = 0;
+    base::WallTime last_run{};
+
+    friend bool operator==(const Watched&, const Watched&) = default;
+  };
+  struct Failure {
+    Watched watched;
+    std::string why;
+  };
+
+  // Returns nothing unless this node runs a schedule whose target has had a complete backup.
+  std::optional<Watched> WhatToWatch() const;
+  async::Task<void> ListTarget();
+
+  Node::Parts* parts_;
+  std::optional<Failure> failure_;
+};
+
+}  // namespace node
