@@ -87,7 +87,8 @@ class StepsTest(ReportCase):
             return not items
 
         wait_until(is_empty, "an empty report", 90)
-        self.assertLessEqual({"dns_record_missing", "no_dkim_key", "no_second_factor", "no_offsite_backup", "no_drill", "no_virus_scanner",
+        # The new schedule's own drill may pass before the second report, so FactsTest checks no_drill.
+        self.assertLessEqual({"dns_record_missing", "no_dkim_key", "no_second_factor", "no_offsite_backup", "no_virus_scanner",
                               "no_dns_lists", "dmarc_none_few_reports"}, seen)
         self.assertEqual(self.posthorn("safety"), "Nothing is open.\n")
 
