@@ -97,8 +97,8 @@ void JudgeBackupSafety(const BackupFacts& backups, SafetyReport* report) {
         {.code = "no_offsite_backup",
          .problem = has_target ? "Backups go to a disk of the server itself, and would be lost with it."
                                : "No target for backups is configured.",
-         .step =
-             "Name a TARGET on another machine: s3://BUCKET/PREFIX, sftp://USER@HOST/PATH or a folder on NFS or SMB.",
+         .step = "Name a TARGET on another machine: s3://BUCKET/PREFIX, sftp://USER@HOST/PATH or a folder on NFS or "
+                 "SMB. S3 and SFTP also need the options for their credentials, which `posthorn setup --help` lists.",
          .commands = {kSetUpBackups}});
   }
   if (!has_target) return;
