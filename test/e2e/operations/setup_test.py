@@ -325,6 +325,19 @@ class SetupTest(Folder):
         self.assertIn('  hostname = "other.example.test"\n  deliver.routes = ["* smtp:relay.test:587"]\n', changed.stdout, changed.stderr)
         self.assertTrue(self.read().startswith(own.replace("mx.", "other.")))
 
+    def test_the_password_of_a_smarthost_goes_to_no_other(self):
+        own = ('hostname = "mx.example.test"\nmail.domains = ["example.test"]\ndeliver.routes = ["* smtp:old.test:587"]\n'
+               '[[next_hop]]\nhop = "smtp:old.test:587"\nusername = "me"\npassword = "secret"\n')
+        self.write(own)
+        refused = self.set_up("--no-start", "--smarthost", "new.test")
+        self.assertIn("is not sent to another server", refused.stderr)
+        self.assertEqual(self.read(), own)
+        for options in (["old.test:2525"], ["new.test", "--smarthost-user", "none"]):
+            self.assertIn("secret", self.read())
+            done = self.set_up("--no-start", "--smarthost", *options)
+            self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertNotIn("secret", self.read())
+
     def test_a_terminal_is_asked_for_clamav_the_time_zone_and_colleagues(self) -> None:
         self.start_clamd()
         ours, theirs = pty.openpty()

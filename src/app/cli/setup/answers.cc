@@ -139,13 +139,26 @@ Result<> AskForLogin(const Questions& questions, const SetupOptions& given, Setu
   return {};
 }
 
+// The password of one provider must not go to another.
+Result<> CheckLoginMayFollow(const std::string& former, const SetupOptions& given, const SetupAnswers& answers) {
+  const auto host_of = [](const std::string& hop) { return node::ParseHop(hop).value_or(deliver::NextHop()).host; };
+  const bool names_login = !given.smarthost_password_file.empty() || given.smarthost_user == "none";
+  if (answers.smarthost.empty() || answers.smarthost_user.empty() || names_login) return {};
+  if (host_of(former) == host_of(answers.smarthost)) return {};
+  return Error(Errc::kInvalid, "the password for " + former +
+                                   " is not sent to another server: add `--smarthost-password-file FILE`, or "
+                                   "`--smarthost-user none`");
+}
+
 Result<> AskForSmarthost(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
   // Only the login changes, also for a route that setup could not have written.
   if (given.smarthost.empty() && !answers->smarthost.empty()) return AskForLogin(questions, given, answers);
+  const std::string former = answers->smarthost;
   ASSIGN_OR_RETURN(answers->smarthost, questions.Ask({.text = "Smarthost (relay host) for outgoing mail",
                                                       .given = given.smarthost,
                                                       .may_be_none = true,
                                                       .check = CheckSmarthost}));
+  RETURN_IF_ERROR(CheckLoginMayFollow(former, given, *answers));
   return AskForLogin(questions, given, answers);
 }
 

@@ -496,6 +496,7 @@ void SetupSubcommand::TellWhatIsLeft(const node::NodeConfig& config) const {
   if (node::ServesDav(config)) invocation_->out() << "  calendars        " << node::SiteOf(config).DavUrl() << '\n';
   TellOfConsole(config);
   TellOfCertificate(config);
+  Say("`posthorn safety` lists what is still unsafe, with the step for each item.");
 }
 
 void SetupSubcommand::TellOfConsole(const node::NodeConfig& config) const {
