@@ -57,7 +57,10 @@ async::Task<void> AskForHealth(cluster::member::Member* member, raft::NodeId nod
     co_return;
   }
   const base::Result<json::object> answer = ParseAnswer(**line);
-  if (!answer) co_return;
+  if (!answer) {
+    found->has_all_nodes = false;
+    co_return;
+  }
   std::ranges::move(ReadNodeFindings(*answer, node.value()), std::back_inserter(found->findings));
   if (const json::value* const space = answer->if_contains("space")) found->spaces[node.value()] = space->as_object();
 }
