@@ -407,6 +407,7 @@ export interface Cluster {
   preferred_zone?: string;
   blocked?: string[];
   excluded?: string;
+  findings: SiteFinding[];
   warnings: string[];
   critical: string[];
   notes: string[];
@@ -734,6 +735,11 @@ export interface FilterModel {
   outcome: "too_few_labels" | "too_few_held_out" | "nothing_new" | "worse" | "paused" | "took_over";
   comparison?: ModelComparison;
   strangers?: StrangerThreshold;
+}
+
+export interface FindingDetail {
+  text: string;
+  nodes: number[];
 }
 
 export interface Flood {
@@ -1314,6 +1320,7 @@ export interface Note {
   key: string;
   note: string;
   critical?: boolean;
+  elsewhere?: boolean;
 }
 
 export interface Offboarded {
@@ -1596,6 +1603,7 @@ export interface Preference {
   preferred_zone?: string;
   blocked?: string[];
   excluded?: string;
+  findings: SiteFinding[];
   warnings: string[];
   critical: string[];
   notes: string[];
@@ -2030,6 +2038,26 @@ export interface Rules {
   own_script_replies?: boolean;
 }
 
+export interface Safety {
+  open: SafetyItem[];
+  notes: SafetyItem[];
+}
+
+export interface SafetyItem {
+  code: string;
+  subject: string;
+  problem: string;
+  step: string;
+  record?: SafetyRecord;
+  commands: string[];
+}
+
+export interface SafetyRecord {
+  name: string;
+  type: string;
+  value: string;
+}
+
 export interface ScheduledChange {
   id: string;
   account: string;
@@ -2186,6 +2214,16 @@ export interface SharedKeys {
   keys: SharedKey[];
 }
 
+export interface SiteFinding {
+  code: string;
+  subject: string;
+  since: string;
+  meaning: string;
+  remedy: string;
+  severity: "critical" | "warning" | "note";
+  details: FindingDetail[];
+}
+
 export interface SiteModel {
   spam: number;
   good: number;
@@ -2225,6 +2263,7 @@ export interface Status {
   space?: Space;
   backups?: BackupTimes;
   attachment_search?: AttachmentSearch;
+  findings: SiteFinding[];
   warnings: Warning[];
   notes: Note[];
 }
@@ -2573,6 +2612,7 @@ export interface Warning {
   key: string;
   warning: string;
   critical?: boolean;
+  elsewhere?: boolean;
 }
 
 export interface WithdrawableMessage {
@@ -3153,6 +3193,13 @@ export interface Routes {
         limit?: number;
       };
       result: Roles;
+    };
+    "/safety": {
+      arguments: {
+        domains?: string[];
+        viewer?: string[];
+      };
+      result: Safety;
     };
     "/scheduled": {
       arguments: {
