@@ -59,7 +59,7 @@ class StepsTest(ReportCase):
             self.assertIn("this machine's public address", item["step"])
             self.dns.add(item["subject"], "A", ADDRESS)
         elif item["code"] == "no_second_factor":
-            self.assertIn(f":{self.https_port}/console/#/security", item["step"])
+            self.assertIn("https://mail.example.test/console/#/security", item["step"])
             self.add_second_factor(item["subject"])
         for command in item["commands"]:
             if command == "apt install clamav-daemon":
