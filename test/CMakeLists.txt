@@ -248,7 +248,7 @@ posthorn_e2e(metrics operations/metrics_test.py MODULES packaging/monitoring adm
 posthorn_e2e(queue_commands operations/queue_commands_test.py MODULES admin/queue app/cli/queue queue)
 posthorn_e2e(reload operations/reload_test.py MODULES node app)
 posthorn_e2e(run_as operations/run_as_test.py MODULES app)
-posthorn_e2e(safety_report operations/safety_report_test.py MODULES node/safety node/dns node/backup app/cli/setup web/src/admin/safety.tsx)
+posthorn_e2e(safety_report operations/safety_report_test.py OWN_NETWORK MODULES node/safety node/dns node/backup app/cli/setup web/src/admin/safety.tsx)
 posthorn_e2e(setup operations/setup_test.py MODULES app/cli/setup app/cli/dns node/dns packaging)
 posthorn_e2e(user_commands operations/user_commands_test.py MODULES admin/commands app/cli/accounts auth)
 
