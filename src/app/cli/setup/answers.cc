@@ -221,7 +221,10 @@ Result<> ChooseHttps(const Questions& questions, const SetupOptions& given, bool
     answers->opens_https = true;
     return {};
   }
-  if (word == "yes") return Error(Errc::kExists, "another program listens on port 443");
+  if (word == "yes") {
+    return Error(Errc::kExists,
+                 "another program listens on port 443; if it is this node with its former configuration, restart it");
+  }
   questions.Tell("HTTPS stays closed, because another program listens on port 443.");
   return {};
 }
