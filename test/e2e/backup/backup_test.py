@@ -198,7 +198,9 @@ class VolumeHistoryTest(BackupCase):
         damage(self.volume, b"one....")
         good = self.back_up((), "--keep", "1")["name"]
         send(self.node, ["two"])
+        self.node.stop()  # A running node may have a good copy of the chunk in its cache.
         damage(self.volume, b"two....")
+        self.node.start()
         incomplete = self.node.run("backup", self.backups, "--keep", "1", check=False)
         self.assertEqual(incomplete.returncode, 1)
         self.assertRegex(incomplete.stderr, f"{ALICE}.*INBOX.* 2")
