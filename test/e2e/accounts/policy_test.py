@@ -185,7 +185,8 @@ class LoginsTest(PolicyCase):
         preview = deputy.call("PATCH", domain, {"second_factor": "everybody", "dry_run": True})
         self.assertEqual({ALICE, BOB} & {row["address"] for row in preview["affected"]}, {BOB})
 
-        self.assertRegex(self.posthorn("policy", "set", "--password-length", "14"), r"^SETTING +BEFORE +AFTER +SET BY\npassword-length +\d+ +14 +site\n$")
+        self.assertRegex(self.posthorn("policy", "set", "--password-length", "14"),
+                         r"^SETTING +BEFORE +AFTER +SET BY\npassword-length +\d+ +14 +site\n$")
         self.assertEqual(self.posthorn("policy", "set", "--password-length", "14"), "the policy has these values already\n")
         implied = self.posthorn("policy", "set", "--account", BOB, "--imap", "forbidden", "--dry-run")
         self.assertEqual(re.findall(r"(?m)^(\w+) +allowed +forbidden", implied), ["imap", "jmap", "dav"])
