@@ -123,7 +123,7 @@ plots: ## draw docs/bench/*.svg from what the benchmarks last gave (bench-result
 
 docs: build ## write the generated tables of docs/reference, and the console's API types
 	@POSTHORN_WRITE_DOCS=1 build/release/src/node_test --gtest_filter=Config.IsDocumentedKeyByKey --gtest_brief=1
-	@POSTHORN_WRITE_DOCS=1 build/release/src/admin_test --gtest_filter=FindingTable.IsDocumentedCodeByCode --gtest_brief=1
+	@POSTHORN_WRITE_DOCS=1 build/release/src/service_test --gtest_filter=FindingTable.IsDocumentedCodeByCode --gtest_brief=1
 	@POSTHORN_WRITE_DOCS=1 python3 test/e2e/operations/metrics_table_test.py
 	@POSTHORN_WRITE_DOCS=1 python3 test/e2e/operations/reference_test.py
 

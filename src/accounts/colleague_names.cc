@@ -96,9 +96,6 @@ class ColleagueNames::Batch {
   std::map<std::string, store::ValueChange> rows_;
 };
 
-ColleagueNames::ColleagueNames(const Site* site, std::function<bool()> is_coordinator)
-    : site_(site), is_coordinator_(std::move(is_coordinator)), noted_(site->mail->home()) {}
-
 void ColleagueNames::AddHandlers() {
   for (const Event event : {Event::kRename, Event::kUndelete}) {
     site_->events->On("colleague name", event,
@@ -111,7 +108,7 @@ void ColleagueNames::AddHandlers() {
 
 void ColleagueNames::NoteChange(const std::string& address) {
   if (changed_.size() >= kNotedNamesMax) {
-    needs_sweep_ = true;
+    sweep_.Wake();
     return;
   }
   changed_.insert(address);
@@ -136,7 +133,7 @@ void ColleagueNames::SeeSentName(store::AccountId id, std::string_view name_key)
 Task<void> ColleagueNames::FollowChanges() {
   for (;;) {
     if (changed_.empty() && sent_.empty()) co_await noted_.Wait();
-    if (!co_await WriteNoted()) needs_sweep_ = true;
+    if (!co_await WriteNoted()) sweep_.Wake();
     // The names of an import gather into batches meanwhile.
     if (changed_.size() + sent_.size() < kNamesPerBatch) co_await async::Sleep(std::chrono::milliseconds(50));
   }
@@ -159,21 +156,16 @@ Task<Result<>> ColleagueNames::WriteNoted() {
   co_return co_await Write(std::move(updates));
 }
 
-Task<void> ColleagueNames::SweepDaily() {
-  using std::chrono::steady_clock;
-  for (steady_clock::time_point swept_at = steady_clock::now();;) {
-    co_await async::Sleep(std::chrono::seconds(1));
-    const bool is_coordinator = is_coordinator_();
-    if (!is_coordinator || steady_clock::now() - swept_at > std::chrono::days(1)) needs_sweep_ = true;
-    if (!is_coordinator || !std::exchange(needs_sweep_, false)) continue;
-    swept_at = steady_clock::now();
-    if (co_await Sweep()) continue;
-    needs_sweep_ = true;
-    co_await async::Sleep(std::chrono::seconds(30));
-  }
+service::Job ColleagueNames::SweepJob() {
+  return {.name = "names of colleagues",
+          .where = service::Where::kCoordinator,
+          .first_after = std::chrono::seconds(1),
+          .retry_min = std::chrono::seconds(30),
+          .trigger = &sweep_,
+          .run = [this] { return Sweep(); }};
 }
 
-Task<Result<>> ColleagueNames::Sweep() {
+Task<Result<service::NextRun>> ColleagueNames::Sweep() {
   constexpr int kPausePerWork = 9;  // So it takes a tenth of the time at most.
   std::set<store::AccountId> existing;
   for (std::string after;;) {
@@ -187,10 +179,12 @@ Task<Result<>> ColleagueNames::Sweep() {
       if (updates.size() == kNamesPerBatch) CO_RETURN_IF_ERROR(co_await Write(std::exchange(updates, {})));
     }
     CO_RETURN_IF_ERROR(co_await Write(std::move(updates)));
-    if (page.size() < store::kBatchChangesMax) co_return co_await SweepRowsBut(std::move(existing));
+    if (page.size() < store::kBatchChangesMax) break;
     after = page.back().account.address;
     co_await async::Sleep(kPausePerWork * (std::chrono::steady_clock::now() - began));
   }
+  CO_RETURN_IF_ERROR(co_await SweepRowsBut(std::move(existing)));
+  co_return service::NextRun::After(std::chrono::days(1));
 }
 
 Task<Result<>> ColleagueNames::SweepRowsBut(std::set<store::AccountId> existing) {

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -15,6 +14,7 @@
 #include "accounts/site.h"
 #include "async/notifier.h"
 #include "base/fields.h"
+#include "service/service.h"
 
 namespace accounts {
 
@@ -53,13 +53,14 @@ bool HasColleagueNamed(const store::SiteTable& table, std::string_view domain, s
 // Thread: the engine's, but SeeSentName() any. Borrows the site.
 class ColleagueNames {
  public:
-  ColleagueNames(const Site* site, std::function<bool()> is_coordinator);
+  explicit ColleagueNames(const Site* site) : site_(site), noted_(site->mail->home()) {}
 
   // Registers the handlers of its row in account_state.cc.
   void AddHandlers();
-  // Both run until they are cancelled. The second makes up for what a crash or an earlier release has left out.
+  // Runs until it is cancelled.
   async::Task<void> FollowChanges();
-  async::Task<void> SweepDaily();
+  // The daily sweep makes up for what a crash or an earlier release has left out.
+  service::Job SweepJob();
 
   // The account with this address may have another name.
   void NoteChange(const std::string& address);
@@ -74,17 +75,16 @@ class ColleagueNames {
   };
 
   async::Task<base::Result<>> WriteNoted();
-  async::Task<base::Result<>> Sweep();
+  async::Task<base::Result<service::NextRun>> Sweep();
   async::Task<base::Result<>> SweepRowsBut(std::set<store::AccountId> existing);
   async::Task<base::Result<Update>> UpdateOf(store::AccountId id);
   async::Task<base::Result<std::optional<AccountName>>> NameAfter(Update update, std::optional<AccountName> before);
   async::Task<base::Result<>> Write(std::vector<Update> updates);
 
   const Site* site_;
-  std::function<bool()> is_coordinator_;
   std::set<std::string> changed_;
   std::map<store::AccountId, std::uint64_t> sent_;  // Digests.
-  bool needs_sweep_ = true;
+  service::Trigger sweep_;
   async::Notifier noted_;
 };
 

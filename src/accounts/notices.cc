@@ -29,6 +29,7 @@ constexpr std::size_t kChangesListedMax = 50;
 constexpr std::size_t kNoticeWindowsMax = 100'000;
 constexpr std::size_t kUnconfirmedNoticesMax = 1000;
 constexpr std::chrono::seconds kLastNoticesTakeMax{10};
+constexpr std::chrono::seconds kWaitingNoticesSentEvery{10};
 
 std::string DescribeChange(const ReportedChange& change, base::WallTime now) {
   const std::string by = change.by.starts_with("uid ") ? "an administrator on the server, " + change.by : change.by;
@@ -59,15 +60,21 @@ async::Task<base::Result<std::string>> FindRecipientOfCopies(const Site* site, s
 
 }  // namespace
 
+service::Job Notices::SendingJob() {
+  return {.name = "notices to users",
+          .retry_min = kWaitingNoticesSentEvery,
+          .retry_max = kWaitingNoticesSentEvery,
+          .run = [this] { return SendWhatIsDue(); }};
+}
+
 async::Task<void> Notices::Stop() {
-  co_await tasks_.Stop();
   // The audit log still has the changes that cannot be sent in time.
   base::Ignore(co_await async::WithDeadline(SendLast(), kLastNoticesTakeMax));
 }
 
 async::Task<void> Notices::SendLast() {
   co_await CloseWindowsOpenedBefore(base::SteadyTime::max());
-  co_await RepeatUnconfirmed();
+  if (co_await RepeatUnconfirmed()) co_return;
   // A second notice is better than none.
   for (Unconfirmed& mail : std::exchange(unconfirmed_, {})) {
     const base::Result<store::Account> account = co_await world_.mail->FindAccount(mail.id);
@@ -111,19 +118,23 @@ async::Task<void> Notices::ReportHere(std::string address, ReportedChange change
 }
 
 async::Task<base::Result<>> Notices::SendHere(std::string address, std::string subject, std::string text) {
-  queue::OwnMail own{.id = base::RandomHex(8), .recipients = {{.address = address}}, .now = world_.clock->WallNow()};
-  own.text = Compose(own.id, std::move(address), std::move(subject), std::move(text));
+  return SendToAll(std::vector<std::string>{std::move(address)}, std::move(subject), std::move(text));
+}
+
+async::Task<base::Result<>> Notices::SendToAll(std::vector<std::string> addresses, std::string subject,
+                                               std::string text) {
+  queue::OwnMail own{.id = base::RandomHex(8), .now = world_.clock->WallNow()};
+  for (const std::string& address : addresses) own.recipients.push_back({.address = address});
+  own.text = Compose(own.id, addresses, std::move(subject), std::move(text));
   ASSIGN_OR_CO_RETURN(queue::Notice notice, co_await queue::Originate(std::move(own), world_.mail->NewNoticeBody()));
   CO_RETURN_IF_ERROR(co_await world_.mail->Enqueue(std::move(notice.envelope), std::move(notice.body)));
   co_return base::Result<>();
 }
 
-async::Task<void> Notices::CloseWindows() {
-  for (;;) {
-    co_await async::Sleep(std::chrono::seconds(10));
-    co_await CloseWindowsOpenedBefore(world_.clock->SteadyNow() - kWindow);
-    co_await RepeatUnconfirmed();
-  }
+async::Task<base::Result<service::NextRun>> Notices::SendWhatIsDue() {
+  co_await CloseWindowsOpenedBefore(world_.clock->SteadyNow() - kWindow);
+  CO_RETURN_IF_ERROR(co_await RepeatUnconfirmed());
+  co_return service::NextRun::After(kWaitingNoticesSentEvery);
 }
 
 async::Task<void> Notices::CloseWindowsOpenedBefore(base::SteadyTime time) {
@@ -160,7 +171,8 @@ async::Task<base::Result<>> Notices::DeliverOrFail(store::AccountId id, Letter l
   co_return co_await SendHere(std::move(letter.copy_to), std::move(letter.subject), text);
 }
 
-async::Task<void> Notices::RepeatUnconfirmed() {
+async::Task<base::Result<>> Notices::RepeatUnconfirmed() {
+  base::Result<> all_confirmed;
   for (std::size_t left = unconfirmed_.size(); left > 0; --left) {
     const Unconfirmed mail = unconfirmed_.front();
     const base::Result<> put = co_await PutOnce(mail.id, mail.occasion, mail.subject, mail.text);
@@ -168,10 +180,12 @@ async::Task<void> Notices::RepeatUnconfirmed() {
     if (put || IsNotFound(put)) continue;
     if (MayHaveStoredNotice(put.error())) {
       unconfirmed_.push_back(mail);
+      all_confirmed = put;
     } else {
       LogFailedNotice(KeyOf(mail.id), put.error());
     }
   }
+  co_return all_confirmed;
 }
 
 // Whoever has stolen the account could have a script discard a mail that is delivered in the usual way.
@@ -185,7 +199,7 @@ async::Task<base::Result<>> Notices::PutOnceInto(store::MailboxId folder, store:
                                                  std::string subject, std::string text) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await world_.mail->FindAccount(id));
   const base::Result<> put =
-      co_await Import(folder, std::move(occasion), Compose(base::RandomHex(8), account.address, subject, text));
+      co_await Import(folder, std::move(occasion), Compose(base::RandomHex(8), {account.address}, subject, text));
   if (put || MayHaveStoredNotice(put.error())) co_return put;
   // The queue may be on other volumes, and keeps trying.
   co_return co_await SendHere(account.address, std::move(subject), std::move(text));
@@ -204,10 +218,14 @@ async::Task<base::Result<>> Notices::Import(store::MailboxId folder, std::string
   co_return base::Result<>();
 }
 
-std::string Notices::Compose(const std::string& id, std::string address, std::string subject, std::string text) const {
+std::string Notices::Compose(const std::string& id, const std::vector<std::string>& addresses, std::string subject,
+                             std::string text) const {
   const Sender sender = world_.sender();
+  std::vector<mail::NamedAddress> to;
+  to.reserve(addresses.size());
+  for (const std::string& address : addresses) to.push_back({.address = address});
   const mail::MessageHeader header{.from = {"Mail system", sender.address},
-                                   .to = {{.address = std::move(address)}},
+                                   .to = std::move(to),
                                    .subject = std::move(subject),
                                    .date = world_.clock->WallNow(),
                                    .message_id = id + "@" + sender.host_name,

@@ -11,10 +11,11 @@
 #include <utility>
 #include <vector>
 
-#include "async/task_group.h"
+#include "async/asio.h"
 #include "base/clock.h"
 #include "base/result.h"
 #include "gateway/client.h"
+#include "service/service.h"
 #include "store/types.h"
 
 namespace accounts {
@@ -30,7 +31,7 @@ struct ReportedChange {
   std::string copy_to{};  // Gets that copy instead.
 };
 
-// Thread: any, but for Start() and Stop(), which are for the engine's. Borrows the parts of its World.
+// Thread: any, but for the job and Stop(), which are for the engine's. Borrows the parts of its World.
 class Notices {
  public:
   struct Sender {
@@ -49,10 +50,11 @@ class Notices {
   static constexpr std::uint32_t kMailsPerWindow = 5;
   static constexpr std::chrono::minutes kWindow{10};
 
-  explicit Notices(World world) : world_(std::move(world)), tasks_(world_.executor, "account notices") {}
+  explicit Notices(World world) : world_(std::move(world)) {}
 
-  void Start() { tasks_.Spawn(CloseWindows()); }
-  // Sends the changes that are waiting.
+  // The job closes the windows, and repeats the mails that an INBOX has not confirmed.
+  service::Job SendingJob();
+  // Sends the changes that are waiting, after the job has been cancelled.
   async::Task<void> Stop();
 
   // Tells the user of a change that has been made, if the account's policy has notices on. The mail is put into the
@@ -60,6 +62,8 @@ class Notices {
   async::Task<void> Report(std::string address, ReportedChange change);
   // Queues a plain text mail for any address, whatever the policy and without a rate limit.
   async::Task<base::Result<>> Send(std::string address, std::string subject, std::string text);
+  // Queues one such mail for all these addresses, so that all get it or none does. On the engine's thread.
+  async::Task<base::Result<>> SendToAll(std::vector<std::string> addresses, std::string subject, std::string text);
   // Puts a mail into the INBOX, whatever the policy. All calls with the same `occasion` give one mail, at any node,
   // unless the INBOX refuses it and it is queued. After an error, call it again. On the engine's thread.
   async::Task<base::Result<>> PutOnce(store::AccountId id, std::string occasion, std::string subject, std::string text);
@@ -92,19 +96,20 @@ class Notices {
 
   async::Task<void> ReportHere(std::string address, ReportedChange change);
   async::Task<base::Result<>> SendHere(std::string address, std::string subject, std::string text);
-  async::Task<void> CloseWindows();
+  async::Task<base::Result<service::NextRun>> SendWhatIsDue();
   async::Task<void> SendLast();
   async::Task<void> CloseWindowsOpenedBefore(base::SteadyTime time);
   async::Task<void> Deliver(store::AccountId id, Letter letter);
   async::Task<base::Result<>> DeliverOrFail(store::AccountId id, Letter letter);
-  async::Task<void> RepeatUnconfirmed();
+  // Returns an error if a mail is still unconfirmed.
+  async::Task<base::Result<>> RepeatUnconfirmed();
   async::Task<base::Result<>> Import(store::MailboxId folder, std::string occasion, std::string message);
-  std::string Compose(const std::string& id, std::string address, std::string subject, std::string text) const;
+  std::string Compose(const std::string& id, const std::vector<std::string>& addresses, std::string subject,
+                      std::string text) const;
 
   const World world_;
   std::map<store::AccountId, Window> windows_;
   std::deque<Unconfirmed> unconfirmed_;
-  async::TaskGroup tasks_;
 };
 
 }  // namespace accounts

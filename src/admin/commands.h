@@ -17,6 +17,7 @@
 #include "deliver/signing/key_ring.h"
 #include "filter/training/learn_trainer.h"
 #include "history/history.h"
+#include "service/service.h"
 
 namespace collections {
 class Collections;
@@ -92,14 +93,14 @@ void AddUndeleteCommands(const NodeParts* parts, CommandTable* table);
 void AddValueCommands(const NodeParts* parts, CommandTable* table);
 
 // Thread: the node's shard.
-class Commands {
+class Commands final : public service::Service {
  public:
   Commands(async::Executor executor, const NodeParts& parts);
   Commands(const Commands&) = delete;
   Commands& operator=(const Commands&) = delete;
 
   // Ends what commands have begun. Before the store stops.
-  async::Task<void> Stop();
+  async::Task<void> Stop() override;
 
   // One of a part that is not known here. Before the first request.
   CommandTable* table() { return &table_; }

@@ -36,8 +36,11 @@ constexpr std::uint64_t kOwnFieldsBytesMax = filter::kKeptBytesRead - filter::Ma
 
 }  // namespace
 
-Sweeper::Sweeper(World world)
-    : world_(std::move(world)), scheduled_(world_.executor), tasks_(world_.executor, "sweeper of campaigns") {}
+Sweeper::Sweeper(World world) : world_(std::move(world)) {}
+
+service::Job Sweeper::SweepJob() {
+  return {.name = "campaign sweeps", .trigger = &scheduled_, .run = [this] { return RunNextPass(); }};
+}
 
 void Sweeper::SeeSpam(std::string_view message) {
   if (world_.copies->empty()) return;
@@ -49,25 +52,23 @@ void Sweeper::Schedule(Pass pass) {
   passes_.emplace(world_.clock->SteadyNow() + kPassDelays[pass.repetition], pass);
   // The pass that is due last is a repetition, if there is any.
   if (passes_.size() > kPassesMax) passes_.erase(std::prev(passes_.end()));
-  scheduled_.NotifyAll();
+  scheduled_.Wake();
 }
 
-Task<void> Sweeper::Run() {
-  for (async::Turn turn;;) {
-    while (passes_.empty()) co_await scheduled_.Wait();
-    if (const auto wait = passes_.begin()->first - world_.clock->SteadyNow(); wait.count() > 0) {
-      co_await scheduled_.WaitFor(wait);
-      continue;
-    }
-    const Pass pass = passes_.extract(passes_.begin()).mapped();
-    const auto numbers = world_.copies->FindLike(pass.sketch, world_.clock->WallNow());
-    for (const filter::RecentCopies::Number number : numbers) {
-      co_await Sweep(number);
-      if (turn.IsOver()) co_await turn.Pass();
-    }
-    Schedule({.sketch = pass.sketch, .repetition = pass.repetition + 1});
+// A copy that cannot be moved now is left to the later passes.
+Task<Result<service::NextRun>> Sweeper::RunNextPass() {
+  if (passes_.empty()) co_return service::NextRun::WhenWoken();
+  const service::Duration wait = passes_.begin()->first - world_.clock->SteadyNow();
+  if (wait.count() > 0) co_return service::NextRun::After(wait);
+  const Pass pass = passes_.extract(passes_.begin()).mapped();
+  const auto numbers = world_.copies->FindLike(pass.sketch, world_.clock->WallNow());
+  async::Turn turn;
+  for (const filter::RecentCopies::Number number : numbers) {
+    co_await Sweep(number);
     if (turn.IsOver()) co_await turn.Pass();
   }
+  Schedule({.sketch = pass.sketch, .repetition = pass.repetition + 1});
+  co_return service::NextRun::AtOnce();
 }
 
 Task<void> Sweeper::Sweep(filter::RecentCopies::Number number) {

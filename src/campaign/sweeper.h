@@ -11,27 +11,24 @@
 #include <string>
 #include <string_view>
 
-#include "async/notifier.h"
-#include "async/task_group.h"
 #include "base/clock.h"
 #include "filter/learn/classifier.h"
 #include "filter/reputation/campaign_copies.h"
 #include "filter/reputation/known_senders.h"
 #include "gateway/client.h"
 #include "history/event.h"
+#include "service/service.h"
 
 namespace campaign {
 
 // Each node sweeps the mails that it has judged itself, wherever their mailboxes are. The move is the store's ordinary
 // one. It passes through no IMAP session, so it teaches the filter nothing.
 //
-// Thread: the engine's, on which the classifier is taught. Start(); Stop() before the store's. Nothing of it is
-// durable.
+// Thread: the engine's, on which the classifier is taught. Nothing of it is durable.
 class Sweeper {
  public:
   // All borrowed.
   struct World {
-    async::Executor executor;
     const base::Clock* clock = nullptr;
     gateway::Client* mail = nullptr;
     const filter::learn::Classifier* classifier = nullptr;
@@ -41,8 +38,7 @@ class Sweeper {
   };
   explicit Sweeper(World world);
 
-  void Start() { tasks_.Spawn(Run()); }
-  async::Task<void> Stop() { return tasks_.Stop(); }
+  service::Job SweepJob();
 
   // The classifier has learned this mail, as it lies in a mailbox, as spam. Returns at once.
   void SeeSpam(std::string_view message);
@@ -55,7 +51,7 @@ class Sweeper {
   };
   enum class Outcome : std::uint8_t { kMoved, kStays, kNotFound };
 
-  async::Task<void> Run();
+  async::Task<base::Result<service::NextRun>> RunNextPass();
   void Schedule(Pass pass);
   async::Task<void> Sweep(filter::RecentCopies::Number number);
   // `copy` outlives these tasks.
@@ -65,8 +61,7 @@ class Sweeper {
 
   World world_;
   std::multimap<base::SteadyTime, Pass> passes_;  // By when they are due.
-  async::Notifier scheduled_;
-  async::TaskGroup tasks_;
+  service::Trigger scheduled_;
 };
 
 }  // namespace campaign

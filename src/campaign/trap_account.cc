@@ -38,32 +38,38 @@ bool IsTrappedSpam(std::string_view message) {
 
 }  // namespace
 
-TrapAccount::TrapAccount(World world)
-    : world_(std::move(world)), changed_(world_.executor), tasks_(world_.executor, "spam traps") {}
+TrapAccount::TrapAccount(World world) : world_(std::move(world)), tasks_(world_.executor, "spam traps") {}
 
 void TrapAccount::SetOptions(Options options) {
   options_ = options;
   next_expiry_ = {};
-  changed_.NotifyAll();
+  changed_.Wake();
 }
 
-Task<void> TrapAccount::Run() {
-  for (bool has_warned = false;;) {
-    while (!options_.has_traps) co_await changed_.Wait();
-    Result<> watched;
-    if (IsActive()) watched = co_await Watch();
-    if (!IsActive()) watched_ = {};
-    const bool has_failed = !watched && watched.error().code() != Errc::kNotFound;
-    if (has_failed && !has_warned) {
-      base::LogWarning("spam_traps_unread", {{"why", watched.error().message()},
-                                             {"note", "their mail is kept, and is learned when it can be read"}});
-    }
-    has_warned = has_failed;
-    co_await changed_.WaitFor(kRetryEvery);
-  }
+service::Job TrapAccount::TrapJob() {
+  const auto log_failure = [](const base::Error& error) {
+    base::LogWarning("spam_traps_unread",
+                     {{"why", error.message()}, {"note", "their mail is kept, and is learned when it can be read"}});
+  };
+  return {.name = "spam traps",
+          .where = service::Where::kCoordinator,
+          .retry_min = kRetryEvery,
+          .retry_max = kIdleWaitMax,
+          .trigger = &changed_,
+          .on_deposed = [this] { watched_ = {}; },
+          .log_failure = log_failure,
+          .run = [this] { return TendIfThereIsOne(); }};
 }
 
-Task<Result<>> TrapAccount::Watch() {
+Task<Result<service::NextRun>> TrapAccount::TendIfThereIsOne() {
+  Result<service::NextRun> next = service::NextRun::WhenWoken();
+  if (options_.has_traps) next = co_await Tend();
+  if (!IsActive()) watched_ = {};
+  if (!next && next.error().code() == Errc::kNotFound) co_return service::NextRun::After(kRetryEvery);
+  co_return next;
+}
+
+Task<Result<service::NextRun>> TrapAccount::Tend() {
   gateway::Client* const mail = world_.mail;
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail->FindAccount(std::string(mail::kSpamTrapAccount)));
   if (account.own_quota == store::OwnQuota()) CO_RETURN_IF_ERROR(co_await mail->SetQuota(account.address, kQuota));
@@ -73,17 +79,23 @@ Task<Result<>> TrapAccount::Watch() {
     ASSIGN_OR_CO_RETURN(next_uid_, co_await FindFirstToLearn(junk));
     watched_ = junk.id;
   }
-  while (IsActive()) {
-    ASSIGN_OR_CO_RETURN(const store::Mailbox before, co_await mail->MailboxState(junk.id));
-    CO_RETURN_IF_ERROR(co_await LearnNew(before));
-    if (world_.clock->SteadyNow() >= next_expiry_) {
-      CO_RETURN_IF_ERROR(co_await Expire(junk.id));
-      CO_RETURN_IF_ERROR(co_await Expire(inbox.id));
-      next_expiry_ = world_.clock->SteadyNow() + kExpireEvery;
-    }
-    if (next_uid_ >= before.uid_next) co_await mail->WaitForChange(junk.id, before.highest_modseq, kIdleWaitMax);
+  ASSIGN_OR_CO_RETURN(const store::Mailbox before, co_await mail->MailboxState(junk.id));
+  CO_RETURN_IF_ERROR(co_await LearnNew(before));
+  if (world_.clock->SteadyNow() >= next_expiry_) {
+    CO_RETURN_IF_ERROR(co_await Expire(junk.id));
+    CO_RETURN_IF_ERROR(co_await Expire(inbox.id));
+    next_expiry_ = world_.clock->SteadyNow() + kExpireEvery;
   }
-  co_return Result<>();
+  if (next_uid_ < before.uid_next) co_return service::NextRun::AtOnce();
+  if (!std::exchange(awaits_change_, true)) tasks_.Spawn(WakeAtChange(junk.id, before.highest_modseq));
+  co_return service::NextRun::After(kExpireEvery);
+}
+
+// The job does not wait for mail itself, so that it counts as running only while it works.
+Task<void> TrapAccount::WakeAtChange(store::MailboxId mailbox, std::uint64_t modseq) {
+  co_await world_.mail->WaitForChange(mailbox, modseq, kIdleWaitMax);
+  awaits_change_ = false;
+  changed_.Wake();
 }
 
 // Nothing records how far learning had come. A mail that is taught twice is learned once, so the last ones are

@@ -7,10 +7,10 @@
 #include <functional>
 #include <string>
 
-#include "async/notifier.h"
 #include "async/task_group.h"
 #include "base/clock.h"
 #include "gateway/client.h"
+#include "service/service.h"
 #include "store/quota.h"
 
 namespace campaign {
@@ -18,7 +18,7 @@ namespace campaign {
 // The account is created by the first mail to a trap. Its Junk mailbox is the durable list of what there is to learn:
 // whichever node accepts a mail, the node that teaches the filter finds it there.
 //
-// Thread: the engine's. Start(); Stop() before the teacher's and the store's.
+// Thread: the engine's. Await Stop() after its job has ended, and before the teacher stops.
 class TrapAccount {
  public:
   // Unless the operator has given the account a quota.
@@ -41,14 +41,15 @@ class TrapAccount {
   explicit TrapAccount(World world);
 
   void SetOptions(Options options);
-  void Start() { tasks_.Spawn(Run()); }
+  service::Job TrapJob();
   async::Task<void> Stop() { return tasks_.Stop(); }
 
  private:
   bool IsActive() const { return options_.has_traps && world_.teaches_here(); }
-  async::Task<void> Run();
-  // Until it is not active any more. Errors: those of the store.
-  async::Task<base::Result<>> Watch();
+  async::Task<base::Result<service::NextRun>> TendIfThereIsOne();
+  // Errors: those of the store; kNotFound until the account exists.
+  async::Task<base::Result<service::NextRun>> Tend();
+  async::Task<void> WakeAtChange(store::MailboxId mailbox, std::uint64_t modseq);
   async::Task<base::Result<std::uint32_t>> FindFirstToLearn(store::Mailbox junk);
   async::Task<base::Result<>> LearnNew(store::Mailbox junk);
   async::Task<base::Result<>> Expire(store::MailboxId mailbox);
@@ -58,7 +59,8 @@ class TrapAccount {
   store::MailboxId watched_;    // The mailbox in which `next_uid_` counts. None while another node teaches.
   std::uint32_t next_uid_ = 1;  // Messages below it have been learned.
   base::SteadyTime next_expiry_{};
-  async::Notifier changed_;
+  bool awaits_change_ = false;
+  service::Trigger changed_;
   async::TaskGroup tasks_;
 };
 

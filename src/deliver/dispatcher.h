@@ -19,6 +19,7 @@
 #include "deliver/quarantine/quarantine.h"
 #include "deliver/reports/bounces.h"
 #include "queue/mail_queue.h"
+#include "service/service.h"
 
 namespace deliver {
 
@@ -51,7 +52,7 @@ using KeepForHolds = std::function<async::Task<base::Result<>>(const queue::Clai
 // and after it.
 // Of a claim that is under way at Stop() what became of its recipients so far is recorded; the others stay due as they
 // were, and delivery ids keep the mailboxes from getting the mail twice.
-class Dispatcher {
+class Dispatcher final : public service::Service {
  public:
   Dispatcher(async::Executor executor, queue::MailQueue* queue, Courier* courier, Bounces* notices,
              DispatcherOptions options);
@@ -63,11 +64,11 @@ class Dispatcher {
   // Before Start(): no first attempt is made until this has succeeded.
   void SetKeepForHolds(KeepForHolds keep) { keep_for_holds_ = std::move(keep); }
   // Deliveries may begin within this call, so the courier and the filter must have their settings by now.
-  void Start();
+  void Start() override;
   // Takes no more claims, and returns when those under way have ended or `stop_grace` is over. Until Resume().
   async::Task<void> Drain();
   void Resume();
-  async::Task<void> Stop();
+  async::Task<void> Stop() override;
 
   // As in DispatcherOptions. Of fewer, deliveries that are under way go on. Before Start() it starts none.
   void SetWorkers(std::uint32_t workers);

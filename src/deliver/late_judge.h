@@ -10,6 +10,7 @@
 #include "async/task_group.h"
 #include "deliver/queued_judgement.h"
 #include "queue/mail_queue.h"
+#include "service/service.h"
 
 namespace deliver {
 
@@ -20,7 +21,7 @@ namespace deliver {
 // A mail that cannot be read is left to the couriers after some attempts: they know what becomes of it.
 //
 // Thread: the queue's shard. Memory: of each mail that is judged about 130 KiB, of each that waits 16 bytes.
-class LateJudge {
+class LateJudge final : public service::Service {
  public:
   static constexpr std::size_t kAtOnce = 256;
 
@@ -32,7 +33,7 @@ class LateJudge {
   // Ends the claim.
   void Take(const queue::Claim& claim);
   // After the dispatchers', before the judge's.
-  async::Task<void> Stop() { return tasks_.Stop(); }
+  async::Task<void> Stop() override { return tasks_.Stop(); }
 
  private:
   // Until nothing waits.

@@ -18,6 +18,7 @@
 #include "front/talk.h"
 #include "gateway/leaders.h"
 #include "mail/address/address.h"
+#include "service/service.h"
 
 namespace front {
 
@@ -27,7 +28,7 @@ namespace front {
 //
 // Thread: the engine's, but where said. Stop() before destruction: when no session is left, and while their threads
 // run.
-class Front {
+class Front final : public service::Service {
  public:
   struct World {
     Parts parts;
@@ -55,13 +56,13 @@ class Front {
   };
   explicit Front(World world);
 
-  void Start();
+  void Start() override;
   // This node is about to serve. Returns when it follows no other, and it does not until Resume(). Sessions go on.
   async::Task<void> Withdraw();
   void Resume() { is_withdrawn_ = is_stopping_; }
   // A link has closed. It may be cut off only for a moment, as after the process was stopped.
   void NoteLostLink();
-  async::Task<void> Stop();
+  async::Task<void> Stop() override;
 
   // ---- On any thread ----
   bool follows() const { return follows_.load(std::memory_order_relaxed); }

@@ -51,12 +51,14 @@ TEST(Front, ACorrespondentsMailAtOneFrontTeachesAllNodesAlike) {
   cluster.Follow(1);
   cluster.Follow(2);
   TestNode& home = cluster.node(TestCluster::kHome);
-  home.labels.Start();
   ASSERT_TRUE(cluster.Run(home.teacher.Learn(Offer("pills"), filter::Label::kSpam, kAnn)).is_new);
   const std::string letter = "Subject: Friday\r\n\r\nShall we meet at the harbour and take the boat to the island?\r\n";
   const double before = ScoreAt(cluster, TestCluster::kHome, letter);
   cluster.front(1).Tell(word::Implicit{{filter::ImplicitLesson::Source::kCorrespondent, letter, {}, kAnn}});
-  ASSERT_TRUE(cluster.Until([&] { return ScoreAt(cluster, TestCluster::kHome, letter) < before; }));
+  ASSERT_TRUE(cluster.Until([&] { return home.labels.waiting() == 1; }));
+  const service::Job training = home.labels.Jobs().at(0);
+  ASSERT_TRUE(cluster.Run(training.run()).has_value());
+  ASSERT_LT(ScoreAt(cluster, TestCluster::kHome, letter), before);
   const double after = ScoreAt(cluster, TestCluster::kHome, letter);
   EXPECT_TRUE(
       cluster.Until([&] { return ScoreAt(cluster, 1, letter) == after && ScoreAt(cluster, 2, letter) == after; }));

@@ -18,6 +18,7 @@
 #include "front/parts.h"
 #include "front/talk.h"
 #include "mail/address/address.h"
+#include "service/service.h"
 
 namespace front {
 
@@ -25,7 +26,7 @@ namespace front {
 // has no room or no time for mail. What single mails and logins teach comes and goes in batches.
 //
 // Thread: the engine's. Stop() before destruction, and before that of the world's parts.
-class Home {
+class Home final : public service::Service {
  public:
   struct World {
     Parts parts;
@@ -50,7 +51,7 @@ class Home {
 
   // The service ends. The fronts go on with their sessions, and look for the next coordinator.
   void Dismiss();
-  async::Task<void> Stop();
+  async::Task<void> Stop() override;
 
  private:
   struct Served {

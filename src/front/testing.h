@@ -62,10 +62,7 @@ struct TestNode {
                        tell(word::Lesson{std::string(text), is_spam, account});
                      },
                  .on_implicit = [this](const filter::ImplicitLesson& lesson) { tell(word::Implicit{lesson}); }}),
-        labels({.executor = mail.home(),
-                .clock = clock,
-                .teacher = &teacher,
-                .metrics = filter::AddImplicitMetrics(&metrics)}) {
+        labels({.clock = clock, .teacher = &teacher, .metrics = filter::AddImplicitMetrics(&metrics)}) {
     senders.SetEcho([this](std::string fact) { tell(word::Fact{std::move(fact)}); });
     tally.SetOn(true);
     authenticator.SetOtherNodes(
@@ -166,7 +163,6 @@ class TestCluster {
     Run(serving_.Stop());
     for (const auto& one : nodes_) Run(one->answers.Stop());
     for (const auto& one : nodes_) {
-      Run(one->labels.Stop());
       Run(one->teacher.Stop());
       Run(one->router.Stop());
     }

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 #include <set>
 
 #include <fmt/format.h>
 
-#include "async/deadline.h"
 #include "async/turn.h"
 #include "base/checked_clock.h"
 #include "base/counted.h"
@@ -54,20 +54,23 @@ PostWatch::PostWatch(World world)
       posts_(
           &world_.metrics->AddGauge("posthorn_list_posts_waiting", "Posts that wait for the owners of their lists.")),
       oldest_seconds_(&world_.metrics->AddGauge("posthorn_list_post_oldest_seconds",
-                                                "The age of the oldest post that waits for the owners of its list.")),
-      background_(world_.executor, "waiting posts") {}
+                                                "The age of the oldest post that waits for the owners of its list.")) {}
 
-async::Task<void> PostWatch::Watch() {
-  for (bool has_failed = false;;) {
-    const base::SteadyTime began = world_.clock->SteadyNow();
-    const base::Result<> done = co_await Run();
-    if (!done && !has_failed)
-      base::LogWarning("list_owners_not_told",
-                       {{"why", done.error().message()}, {"do", "they are told once the cause is gone"}});
-    has_failed = !done;
-    const auto rest = std::chrono::ceil<std::chrono::seconds>(kRestPerSearchTime * (world_.clock->SteadyNow() - began));
-    co_await async::Sleep(std::clamp<std::chrono::seconds>(rest, kBetweenSearchesMin, kBetweenMails));
-  }
+std::vector<service::Job> PostWatch::Jobs() {
+  const auto log_failure = [](const base::Error& error) {
+    base::LogWarning("list_owners_not_told",
+                     {{"why", error.message()}, {"do", "they are told once the cause is gone"}});
+  };
+  return {{.name = "waiting posts", .retry_min = kBetweenSearchesMin, .log_failure = log_failure, .run = [this] {
+             return RunAndPlan();
+           }}};
+}
+
+async::Task<base::Result<service::NextRun>> PostWatch::RunAndPlan() {
+  const base::SteadyTime began = world_.clock->SteadyNow();
+  CO_RETURN_IF_ERROR(co_await Run());
+  const auto rest = std::chrono::ceil<std::chrono::seconds>(kRestPerSearchTime * (world_.clock->SteadyNow() - began));
+  co_return service::NextRun::After(std::clamp<std::chrono::seconds>(rest, kBetweenSearchesMin, kBetweenMails));
 }
 
 async::Task<base::Result<>> PostWatch::Run() {
@@ -175,12 +178,13 @@ async::Task<base::Result<>> PostWatch::TellOwners(List list, const Waiting* wait
   co_return co_await world_.queue->TellOfHeld(waiting->partition, std::move(named), std::move(notice));
 }
 
-std::optional<std::string> PostWatch::Warning() const {
-  if (neglected_.empty()) return std::nullopt;
-  return fmt::format(
+void PostWatch::AddFindings(service::Findings* findings) const {
+  if (neglected_.empty()) return;
+  std::string detail = fmt::format(
       "posts to these lists have waited for {} days, are so many that outside mail is refused, or have no owner to decide on them: {}; see "
       "`posthorn list posts`",
       kOverdueAfter.count(), accounts::NameSome(neglected_));
+  service::AddFinding(service::FindingCode::kPostsWaiting, std::move(detail), findings);
 }
 
 }  // namespace lists

@@ -5,29 +5,28 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "accounts/site.h"
-#include "async/task_group.h"
 #include "base/guarded.h"
 #include "base/metrics.h"
 #include "lists/list.h"
 #include "queue/mail_queue.h"
+#include "service/finding.h"
+#include "service/service.h"
 
 namespace lists {
 
 // The watch reports on the partitions of the queue that this node runs. A mail to the owners marks the new posts of its
 // own partition as told, in the same log entry. The rest is in memory, so a restart can bring a daily reminder forward.
 //
-// Thread: the queue's shard. Borrows the world. Registers its metrics. Start() once, then await Stop().
-class PostWatch {
+// Thread: the queue's shard. Borrows the world. Registers its metrics.
+class PostWatch final : public service::Service {
  public:
   struct World {
-    async::Executor executor;
     queue::MailQueue* queue = nullptr;
     const store::SiteTable* table = nullptr;
     const base::Clock* clock = nullptr;
@@ -44,13 +43,12 @@ class PostWatch {
 
   explicit PostWatch(World world);
 
-  void Start() { background_.Spawn(Watch()); }
-  async::Task<void> Stop() { return background_.Stop(); }
+  std::vector<service::Job> Jobs() override;
+  // Names the lists that the last search has found full, with overdue posts, or with posts and no owner.
+  void AddFindings(service::Findings* findings) const override;
 
   // One search. Errors: those of the queue; the next search does what is left.
   async::Task<base::Result<>> Run();
-  // For `status`, by the last search: the lists that are full, have overdue posts, or have posts and no owner.
-  std::optional<std::string> Warning() const;
   // Whether the last search has found so much waiting that the list takes no mail from outside. Thread: any.
   bool IsFull(const std::string& list) const;
 
@@ -81,7 +79,7 @@ class PostWatch {
     std::map<std::string, Load> loads;       // Also in its replicas, because each node answers RCPT.
   };
 
-  async::Task<void> Watch();
+  async::Task<base::Result<service::NextRun>> RunAndPlan();
   async::Task<base::Result<>> Search(replog::PartitionId partition, Found* found) const;
   void NoteFullLists(const Found& found);
   bool IsMailDue(const std::string& list, const Waiting& waiting) const;
@@ -93,7 +91,6 @@ class PostWatch {
   std::vector<std::string> neglected_;
   std::map<std::string, Told> told_;
   mutable base::Guarded<std::set<std::string>> full_;
-  async::TaskGroup background_;
 };
 
 }  // namespace lists

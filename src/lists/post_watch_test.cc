@@ -27,8 +27,7 @@ class PostWatchTest : public ::testing::Test {
     return options;
   }
   PostWatch::World WorldWith(base::MetricsRegistry* metrics) {
-    return {.executor = node_.executor(),
-            .queue = queue_,
+    return {.queue = queue_,
             .table = &table_,
             .clock = &node_.clock(),
             .metrics = metrics,
@@ -60,6 +59,12 @@ class PostWatchTest : public ::testing::Test {
       mails += 1;
     }
     return mails;
+  }
+  // Returns the text of the finding, or an empty one.
+  std::string Warning() const {
+    service::Findings findings;
+    watch_.AddFindings(&findings);
+    return findings.empty() ? "" : findings.front().detail;
   }
 
   queue::MailQueue* queue_ = nullptr;
@@ -95,18 +100,18 @@ TEST_F(PostWatchTest, APostIsRecalledDailyAndNeverExpires) {
   for (int day = 1; day <= 60; ++day) {
     EXPECT_EQ(MailsAfter(days(1)), 1);
     EXPECT_EQ(MailsAfter(PostWatch::kBetweenMails), 0);
-    EXPECT_EQ(watch_.Warning().has_value(), day >= 3);
+    EXPECT_EQ(!Warning().empty(), day >= 3);
   }
   node_.Do(queue_->Drop(id, {0}));
   EXPECT_EQ(MailsAfter(days(1)), 0);
-  EXPECT_FALSE(watch_.Warning());
+  EXPECT_EQ(Warning(), "");
 }
 
 TEST_F(PostWatchTest, TheOperatorHearsAtOnceOfAListWithoutOwners) {
   SetOwners({});
   Hold(queue::Cause::kNonMember);
   EXPECT_EQ(MailsAfter({}), 0);
-  EXPECT_THAT(watch_.Warning().value_or(""), HasSubstr("team@a.test"));
+  EXPECT_THAT(Warning(), HasSubstr("team@a.test"));
 }
 
 TEST_F(PostWatchTest, AListIsFullWhileTooManyPostsWait) {
@@ -116,7 +121,7 @@ TEST_F(PostWatchTest, AListIsFullWhileTooManyPostsWait) {
   const queue::QueueId last = Hold(queue::Cause::kSpamPost);
   node_.Do(watch_.Run());
   EXPECT_TRUE(watch_.IsFull("team@a.test"));
-  EXPECT_THAT(watch_.Warning().value_or(""), HasSubstr("team@a.test"));
+  EXPECT_THAT(Warning(), HasSubstr("team@a.test"));
   node_.Do(queue_->Drop(last, {0}));
   node_.Do(watch_.Run());
   EXPECT_FALSE(watch_.IsFull("team@a.test"));

@@ -22,22 +22,21 @@ CensusWatch::CensusWatch(const accounts::Site* site, base::MetricsRegistry* metr
   }
 }
 
-async::Task<std::string> CensusWatch::Update(bool has_server) {
+async::Task<base::Result<>> CensusWatch::Update(bool has_server) {
   const std::pair wanted(site_->mail->site_table().revision(), has_server);
-  if (counted_ == wanted) co_return warning_;
-  const base::Result<Census> census = co_await TakeCensus(site_, {}, has_server);
-  if (!census) co_return warning_;
+  if (counted_ == wanted) co_return base::Result<>();
+  ASSIGN_OR_CO_RETURN(const Census census, co_await TakeCensus(site_, {}, has_server));
   counted_ = wanted;
   for (std::size_t state = 0; state < accounts_by_state_.size(); ++state)
-    accounts_by_state_[state]->Set(static_cast<std::int64_t>(census->accounts_by_state.at(state)));
-  stuck_->Set(static_cast<std::int64_t>(census->stuck));
-  missing_mails_->Set(static_cast<std::int64_t>(census->total.mails - census->copied.mails));
+    accounts_by_state_[state]->Set(static_cast<std::int64_t>(census.accounts_by_state.at(state)));
+  stuck_->Set(static_cast<std::int64_t>(census.stuck));
+  missing_mails_->Set(static_cast<std::int64_t>(census.total.mails - census.copied.mails));
   warning_.clear();
-  if (census->stuck == 0) co_return warning_;
+  if (census.stuck == 0) co_return base::Result<>();
   warning_ = fmt::format("the migration of {}{} is stuck ({}); keep the old server, and see `posthorn migrate status`",
-                         census->first_stuck, census->stuck > 1 ? fmt::format(" and {} more", census->stuck - 1) : "",
-                         base::ReplaceUnprintable(census->first_stuck_why, "?"));
-  co_return warning_;
+                         census.first_stuck, census.stuck > 1 ? fmt::format(" and {} more", census.stuck - 1) : "",
+                         base::ReplaceUnprintable(census.first_stuck_why, "?"));
+  co_return base::Result<>();
 }
 
 }  // namespace migration

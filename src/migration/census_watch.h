@@ -10,6 +10,7 @@
 #include "accounts/site.h"
 #include "async/asio.h"
 #include "base/metrics.h"
+#include "base/result.h"
 
 namespace migration {
 
@@ -18,8 +19,10 @@ class CensusWatch {
  public:
   CensusWatch(const accounts::Site* site, base::MetricsRegistry* metrics);
 
-  // Counts again if the site table has changed. Returns a sentence if any migration is stuck, and else an empty text.
-  async::Task<std::string> Update(bool has_server);
+  // Counts again if the site table has changed.
+  async::Task<base::Result<>> Update(bool has_server);
+  // A sentence if the last count has found a migration that is stuck, and else an empty text.
+  const std::string& warning() const { return warning_; }
 
  private:
   const accounts::Site* site_;

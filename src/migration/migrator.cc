@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <set>
 #include <span>
@@ -39,18 +40,19 @@ constexpr std::chrono::minutes kFollowedEvery{10};
 // Takes a key out of a set at the end of its scope, also when a task is cancelled.
 template <class Key>
 struct Membership {
-  Membership(std::set<Key>* in, Key with, async::Notifier* telling) : set(in), key(std::move(with)), changed(telling) {
+  Membership(std::set<Key>* in, Key with, std::function<void()> then)
+      : set(in), key(std::move(with)), on_left(std::move(then)) {
     set->insert(key);
   }
   Membership(const Membership&) = delete;
   Membership& operator=(const Membership&) = delete;
   ~Membership() {
     set->erase(key);
-    changed->NotifyAll();
+    on_left();
   }
   std::set<Key>* set;
   Key key;
-  async::Notifier* changed;
+  std::function<void()> on_left;
 };
 
 std::string TroubleForRow(std::string_view text) {
@@ -170,7 +172,7 @@ Task<Result<bool>> TakesOldPassword(gateway::Client* mail, store::Account accoun
 Migrator::Migrator(World world)
     : world_(std::move(world)),
       census_(world_.site, world_.metrics),
-      changed_(world_.site->mail->home()),
+      checked_(world_.site->mail->home()),
       tasks_(world_.site->mail->home(), "migration") {}
 
 void Migrator::Set(Settings settings) {
@@ -181,6 +183,26 @@ void Migrator::Set(Settings settings) {
   }
   has_server_ = !settings_.server.empty();
   next_turn_.clear();  // The new settings may be what an account is waiting for.
+  Wake();
+}
+
+service::Job Migrator::CensusJob() {
+  return {.name = "census of migrations",
+          .watches = [this] { return 2 * world_.site->mail->site_table().revision() + (has_server_ ? 1 : 0); },
+          .run = [this] { return Count(); }};
+}
+
+service::Job Migrator::TurnsJob() {
+  return {.name = "migrations",
+          .where = service::Where::kCoordinator,
+          .trigger = &turns_,
+          .watches = [this] { return world_.site->mail->site_table().revision(); },
+          .run = [this] { return StartTurns(); }};
+}
+
+Task<std::string> Migrator::FindStuck() {
+  base::Ignore(co_await census_.Update(has_server_));  // The job reports the error.
+  co_return census_.warning();
 }
 
 bool Migrator::IsMigrating(std::string_view address) const {
@@ -190,8 +212,11 @@ bool Migrator::IsMigrating(std::string_view address) const {
 
 // One at a time for an account, so that guesses on many connections cannot overtake their count.
 Task<Result<bool>> Migrator::CheckPassword(std::string address, std::string password) {
-  while (checking_.contains(address)) co_await changed_.Wait();
-  const Membership<std::string> turn(&checking_, address, &changed_);
+  while (checking_.contains(address)) co_await checked_.Wait();
+  const Membership<std::string> turn(&checking_, address, [this] {
+    checked_.NotifyAll();
+    Wake();
+  });
   const std::string digest = accounts::DigestOfSecret(world_.secret() + password);
   const GuessLimit::Verdict verdict = guesses_.Judge(address, digest, world_.site->clock->SteadyNow());
   if (verdict == GuessLimit::Verdict::kIsWrong) co_return false;
@@ -246,22 +271,25 @@ Task<Result<bool>> Migrator::TryPassword(std::string address, std::string passwo
   co_return !is_wrong;
 }
 
-Task<void> Migrator::Watch() {
-  for (;;) {
-    co_await FindStuck();
-    Rows due;
-    if (has_server_ && world_.is_coordinator() && fetching_.size() < kFetchedAtOnce) due = co_await FindDue();
-    for (auto& [address, row] : std::span(due).first(std::min(due.size(), kFetchedAtOnce - fetching_.size()))) {
-      fetching_.insert(row.account);
-      tasks_.Spawn(TakeTurn(std::move(address), std::move(row)));
-    }
-    co_await changed_.WaitFor(std::chrono::seconds(1));
-  }
+Task<Result<service::NextRun>> Migrator::Count() {
+  CO_RETURN_IF_ERROR(co_await census_.Update(has_server_));
+  co_return service::NextRun::WhenWoken();
 }
 
-Task<Migrator::Rows> Migrator::FindDue() {
+Task<Result<service::NextRun>> Migrator::StartTurns() {
+  const bool has_work = has_server_ && world_.site->mail->site_table().MayHave(Row::kName);
+  if (!has_work || fetching_.size() >= kFetchedAtOnce) co_return service::NextRun::WhenWoken();
+  ASSIGN_OR_CO_RETURN(Rows due, co_await FindDue());
+  for (auto& [address, row] : std::span(due).first(std::min(due.size(), kFetchedAtOnce - fetching_.size()))) {
+    fetching_.insert(row.account);
+    tasks_.Spawn(TakeTurn(std::move(address), std::move(row)));
+  }
+  // Each account has a pause and a backoff of its own.
+  co_return service::NextRun::After(std::chrono::seconds(1));
+}
+
+Task<Result<Migrator::Rows>> Migrator::FindDue() {
   const store::SiteTable& table = world_.site->mail->site_table();
-  if (!table.MayHave(Row::kName)) co_return Rows();
   // A turn that ends during the search may have changed its row behind it.
   const std::set<store::AccountId> busy = fetching_;
   const auto search = [&table, now = world_.site->clock->WallNow()] {
@@ -275,7 +303,7 @@ Task<Migrator::Rows> Migrator::FindDue() {
     });
     return rows;
   };
-  Rows due = (co_await world_.site->worker->Run(search)).value_or(Rows());
+  ASSIGN_OR_CO_RETURN(Rows due, co_await world_.site->worker->Run(search));
   const auto turn_of = [this](const std::pair<std::string, Row>& one) {
     const auto next = next_turn_.find(one.second.account);
     return next == next_turn_.end() || next->second.round != TagOfRound(one.second) ? base::SteadyTime::min()
@@ -289,7 +317,7 @@ Task<Migrator::Rows> Migrator::FindDue() {
 }
 
 Task<void> Migrator::TakeTurn(std::string address, Row row) {
-  const Membership<store::AccountId> turn(&fetching_, row.account, &changed_);
+  const Membership<store::AccountId> turn(&fetching_, row.account, [this] { Wake(); });
   Result<Outcome> fetched = co_await Fetch(address, row);
   const Outcome outcome = fetched ? *std::move(fetched) : Outcome{.turn = std::move(fetched).error()};
   const Result<> recorded = co_await Record(address, row, outcome);

@@ -25,6 +25,7 @@
 #include "migration/guess_limit.h"
 #include "migration/old_server.h"
 #include "migration/turn.h"
+#include "service/service.h"
 
 namespace collections {
 class Collections;
@@ -55,7 +56,6 @@ class Migrator {
   struct World {
     const accounts::Site* site = nullptr;
     std::function<std::string()> secret;  // The same on all nodes, and not in the volume.
-    std::function<bool()> is_coordinator;
     base::MetricsRegistry* metrics = nullptr;
     collections::Collections* collections = nullptr;
   };
@@ -64,7 +64,9 @@ class Migrator {
 
   void Set(Settings settings);
   const Settings& settings() const { return settings_; }
-  void Start() { tasks_.Spawn(Watch()); }
+  service::Job CensusJob();
+  service::Job TurnsJob();
+  // Ends the turns that are under way.
   async::Task<void> Stop() { return tasks_.Stop(); }
 
   // Whether the account is listed, and its password may be tried. Thread: any.
@@ -72,9 +74,9 @@ class Migrator {
   // When it is right, it is stored for the fetch before this returns. Errors: all are temporary.
   async::Task<base::Result<bool>> CheckPassword(std::string address, std::string password);
   // A sentence if mail of any account is left behind at the old server, by this node's site table; else empty.
-  async::Task<std::string> FindStuck() { return census_.Update(has_server_); }
+  async::Task<std::string> FindStuck();
   // A command has started a round. Without this the coordinator notices it within a second.
-  void Wake() { changed_.NotifyAll(); }
+  void Wake() { turns_.Wake(); }
 
  private:
   using Row = accounts::Migration;
@@ -92,9 +94,10 @@ class Migrator {
   };
 
   async::Task<base::Result<bool>> TryPassword(std::string address, std::string password);
-  async::Task<void> Watch();
+  async::Task<base::Result<service::NextRun>> Count();
+  async::Task<base::Result<service::NextRun>> StartTurns();
   // Those whose turn it is, and who has waited longest first.
-  async::Task<Rows> FindDue();
+  async::Task<base::Result<Rows>> FindDue();
   async::Task<void> TakeTurn(std::string address, Row row);
   async::Task<base::Result<Outcome>> Fetch(std::string address, Row row);
   async::Task<base::Result<std::string>> ReadPassword(store::AccountId account);
@@ -109,7 +112,8 @@ class Migrator {
   std::set<store::AccountId> fetching_;
   std::map<store::AccountId, NextTurn> next_turn_;  // Of those that have had an unfinished one.
   CensusWatch census_;
-  async::Notifier changed_;
+  async::Notifier checked_;
+  service::Trigger turns_;
   async::TaskGroup tasks_;
   std::optional<async::WorkerPool> logins_;  // Both from the first server on.
   std::optional<async::WorkerPool> fetchers_;

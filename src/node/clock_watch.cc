@@ -10,12 +10,9 @@
 #include <fmt/format.h>
 
 #include "admin/readable.h"
-#include "async/deadline.h"
-#include "base/checked_clock.h"
 #include "base/log.h"
 #include "base/replace_file.h"
 #include "cluster/member/member.h"
-#include "node/node_parts.h"
 
 namespace node {
 namespace {
@@ -26,8 +23,7 @@ std::chrono::seconds SizeOfJump(const std::optional<base::CheckedClock::Jump>& j
   return jump ? std::chrono::round<std::chrono::seconds>(jump->by) : std::chrono::seconds(0);
 }
 
-double LargestSkewSeconds(const Node::Parts& parts) {
-  const cluster::member::Member* const member = parts.cluster->member();
+double LargestSkewSeconds(const cluster::member::Member* member) {
   if (member == nullptr) return 0;
   std::chrono::milliseconds largest{0};
   for (const auto& [id, described] : member->map().map().nodes) {
@@ -39,66 +35,72 @@ double LargestSkewSeconds(const Node::Parts& parts) {
 
 }  // namespace
 
-ClockWatch::ClockWatch(Node::Parts* parts)
-    : parts_(parts), path_(parts->config.data_folder + "/clock-history"), tasks_(parts->executor(), "clock") {
-  if (const std::ifstream file(path_, std::ios::binary); file.is_open()) {
+ClockWatch::ClockWatch(World world) : world_(std::move(world)) {
+  if (const std::ifstream file(world_.path, std::ios::binary); file.is_open()) {
     std::ostringstream saved;
     saved << file.rdbuf();
-    if (const base::Result<> restored = parts->checked_clock.Restore(saved.view()); !restored)
-      base::LogWarning("clock_file_failed", {{"file", path_}, {"error", restored.error().message()}});
+    if (const base::Result<> restored = world_.clock->Restore(saved.view()); !restored) LogFailure(restored.error());
   }
-  parts->metrics.AddCallback(
-      "posthorn_clock_jump_seconds", "The last jump of this node's clock, for a day; negative if backwards, else 0.",
-      [parts] { return static_cast<double>(SizeOfJump(parts->checked_clock.RecentJump()).count()); });
-  parts->metrics.AddCallback("posthorn_cluster_clock_skew_seconds",
-                             "The largest difference between this node's clock and that of a connected node.",
-                             [parts] { return LargestSkewSeconds(*parts); });
+  world_.metrics->AddCallback("posthorn_clock_jump_seconds",
+                              "The last jump of this node's clock, for a day; negative if backwards, else 0.",
+                              [this] { return static_cast<double>(SizeOfJump(world_.clock->RecentJump()).count()); });
+  world_.metrics->AddCallback("posthorn_cluster_clock_skew_seconds",
+                              "The largest difference between this node's clock and that of a connected node.",
+                              [this] { return LargestSkewSeconds(world_.member()); });
 }
 
-async::Task<void> ClockWatch::Start() {
+async::Task<void> ClockWatch::NoteStart() {
   is_started_ = true;
-  co_await Save();
-  tasks_.Spawn(Run());
+  if (const auto saved = co_await SaveAndLogJump(); !saved) LogFailure(saved.error());
+}
+
+std::vector<service::Job> ClockWatch::Jobs() {
+  return {{.name = "clock file",
+           .first_after = kClockSavedEvery,
+           .watches = [this] { return CountNews(); },
+           .log_failure = [this](const base::Error& error) { LogFailure(error); },
+           .run = [this] { return SaveAndLogJump(); }}};
+}
+
+void ClockWatch::AddFindings(service::Findings* findings) const {
+  const auto jump = world_.clock->RecentJump();
+  if (!jump) return;
+  service::AddFinding(
+      service::FindingCode::kClockJumped,
+      fmt::format("the clock jumped {} by {}{}; check the system time. Expiry counts {}",
+                  jump->by.count() > 0 ? "ahead" : "back", admin::ReadableDuration(std::chrono::abs(SizeOfJump(jump))),
+                  jump->may_be_downtime ? ", or the node was stopped for that long" : "",
+                  jump->may_be_downtime ? "at most two days of it" : "none of it"),
+      findings);
 }
 
 async::Task<void> ClockWatch::Stop() {
-  co_await tasks_.Stop();
-  if (is_started_) co_await Save();
+  if (!is_started_) co_return;
+  if (const auto saved = co_await SaveAndLogJump(); !saved) LogFailure(saved.error());
 }
 
-std::optional<std::string> ClockWatch::Warning() const {
-  const auto jump = parts_->checked_clock.RecentJump();
-  if (!jump) return std::nullopt;
-  return fmt::format("the clock jumped {} by {}{}; check the system time. Expiry counts {}",
-                     jump->by.count() > 0 ? "ahead" : "back",
-                     admin::ReadableDuration(std::chrono::abs(SizeOfJump(jump))),
-                     jump->may_be_downtime ? ", or the node was stopped for that long" : "",
-                     jump->may_be_downtime ? "at most two days of it" : "none of it");
+// The runner calls this each second, as the clock needs it to notice a jump in time.
+std::uint64_t ClockWatch::CountNews() {
+  if (world_.clock->HasNews()) news_ += 1;
+  return news_;
 }
 
-async::Task<void> ClockWatch::Run() {
-  const base::CheckedClock* const clock = &parts_->checked_clock;
-  std::optional<base::CheckedClock::Jump> logged;
-  for (base::SteadyTime saved_at = clock->SteadyNow();;) {
-    const auto jump = clock->RecentJump();
-    if (clock->HasNews() || clock->SteadyNow() - saved_at >= kClockSavedEvery) {
-      co_await Save();
-      saved_at = clock->SteadyNow();
-    }
-    if (std::exchange(logged, jump) != jump && jump) {
-      base::LogWarning("clock_jumped", {{"seconds", SizeOfJump(jump).count()},
-                                        {"may_be_downtime", jump->may_be_downtime ? "yes" : "no"},
-                                        {"do", "check the system time"}});
-    }
-    co_await async::Sleep(std::chrono::seconds(1));
+async::Task<base::Result<service::NextRun>> ClockWatch::SaveAndLogJump() {
+  const auto jump = world_.clock->RecentJump();
+  const auto ran = co_await world_.worker->Run(
+      [path = world_.path, bytes = world_.clock->Save()] { return base::ReplaceFile(path, bytes); });
+  if (std::exchange(logged_, jump) != jump && jump) {
+    base::LogWarning("clock_jumped", {{"seconds", SizeOfJump(jump).count()},
+                                      {"may_be_downtime", jump->may_be_downtime ? "yes" : "no"},
+                                      {"do", "check the system time"}});
   }
+  CO_RETURN_IF_ERROR(ran);
+  CO_RETURN_IF_ERROR(*ran);
+  co_return service::NextRun::After(kClockSavedEvery);
 }
 
-async::Task<void> ClockWatch::Save() {
-  const auto ran = co_await parts_->file_worker.Run(
-      [path = path_, bytes = parts_->checked_clock.Save()] { return base::ReplaceFile(path, bytes); });
-  if (ran && *ran) co_return;
-  base::LogWarning("clock_file_failed", {{"file", path_}, {"error", (ran ? ran->error() : ran.error()).message()}});
+void ClockWatch::LogFailure(const base::Error& error) const {
+  base::LogWarning("clock_file_failed", {{"file", world_.path}, {"error", error.message()}});
 }
 
 }  // namespace node

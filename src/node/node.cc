@@ -18,6 +18,7 @@
 #include "lists/post_watch.h"
 #include "mail/address/address.h"
 #include "node/accounts/account_service.h"
+#include "node/accounts/accounts_wiring.h"
 #include "node/addresses/routes.h"
 #include "node/allocator.h"
 #include "node/backup/backup_service.h"
@@ -34,7 +35,9 @@
 #include "node/config/settings.h"
 #include "node/config/start_warnings.h"
 #include "node/console/console_service.h"
+#include "node/console/console_wiring.h"
 #include "node/dav/dav_service.h"
+#include "node/dav/dav_wiring.h"
 #include "node/filter/campaigns.h"
 #include "node/filter/correspondent_records.h"
 #include "node/filter/mail_filter.h"
@@ -50,7 +53,9 @@
 #include "node/storage/kept_state.h"
 #include "node/storage/replaced_modseq.h"
 #include "node/storage/retention.h"
+#include "node/storage/search_index.h"
 #include "node/storage/space_meter.h"
+#include "node/storage/storage_wiring.h"
 #include "node/storage/volume_growth.h"
 #include "node/tls/acme_service.h"
 #include "node/tls/certificate_files.h"
@@ -76,6 +81,7 @@ void LogStart(const Node::Parts& parts, const StartTimes& times);
 base::Result<> MakeDataFolder(const std::string& path);
 async::Task<base::Result<>> OpenWhatRootMay(Node::Parts* parts);
 async::Task<base::Result<>> OpenVolume(Node::Parts* parts);
+void MakeClockWatch(Node::Parts* parts);
 async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times);
 base::Result<> MakeLogins(Node::Parts* parts);
 base::Result<> LoadTls(Node::Parts* parts);
@@ -102,7 +108,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   base::Result<> started = co_await OpenWhatRootMay(parts.get());
   if (started) started = co_await OpenVolume(parts.get());
   times.volume = watch.Lap();
-  if (started) parts->clock_watch = std::make_unique<ClockWatch>(parts.get());
+  if (started) MakeClockWatch(parts.get());
   if (started) started = co_await RecoverState(parts.get(), &times);
   watch.Lap();
   if (started) started = LoadTls(parts.get());
@@ -120,25 +126,10 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
     co_return std::move(started).error();
   }
   co_await LogStartWarnings(parts.get());
-  co_await parts->clock_watch->Start();
-  co_await parts->volume_growth->Start();
-  parts->space_meter->Start();
+  co_await parts->clock_watch->NoteStart();
+  co_await parts->volume_growth->InspectFile();
   co_await parts->cluster->Start();
   StartServices(parts.get());
-  parts->retention->Start();
-  parts->accounts->Start();
-  parts->console->Start();
-  if (parts->correspondents) parts->correspondents->Start();
-  parts->join_gate->Start();
-  if (parts->shared_config) parts->shared_config->Start();
-  if (parts->restored_cluster) parts->restored_cluster->Start();
-  if (parts->queue_runner) parts->queue_runner->Start();
-  if (parts->front) parts->front->Start();
-  if (parts->peers) parts->peers->Start();
-  parts->acme->Start();
-  parts->backups->Start();
-  parts->jmap->Start();
-  parts->health->Start();
   LogStart(*parts, times);
   co_return std::unique_ptr<Node>(new Node(std::move(parts)));
 }
@@ -230,9 +221,19 @@ async::Task<base::Result<>> OpenVolume(Node::Parts* parts) {
   if (!volume) co_return std::move(volume).error().In("open the volume " + device->name());
   parts->volume = *std::move(volume);
   if (has_file) StartZeroing(&parts->volume_file, parts->volume.get());
-  parts->volume_growth = std::make_unique<VolumeGrowth>(parts);
+  MakeVolumeGrowth(parts);
   ReportRecovery(parts->volume->recovery());
   co_return base::Result<>();
+}
+
+void MakeClockWatch(Node::Parts* parts) {
+  ClockWatch::World world{.clock = &parts->checked_clock,
+                          .worker = &parts->file_worker,
+                          .metrics = &parts->metrics,
+                          .path = parts->config.data_folder + "/clock-history",
+                          .member = [parts] { return parts->cluster->member(); }};
+  parts->clock_watch = std::make_unique<ClockWatch>(std::move(world));
+  parts->services.Add(service::Phase::kClock, parts->clock_watch.get());
 }
 
 void ReportRecovery(const mffs::RecoveryReport& report) {
@@ -342,16 +343,18 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
                                                                           .router = parts->router.get()});
   MakeCollections(parts);
   parts->open_answers = std::make_unique<smtp::OpenAnswers>(parts->mail.get(), parts->world.clock);
+  parts->services.Add(service::Phase::kBackground, parts->open_answers.get());
   if (parts->replicas == nullptr) CO_RETURN_IF_ERROR(co_await parts->open_answers->Load());
-  parts->retention = std::make_unique<Retention>(parts);
-  parts->space_meter = std::make_unique<SpaceMeter>(parts);
+  MakeRetention(parts);
+  MakeSpaceMeter(parts);
+  MakeSearchIndex(parts);  // It is the first service of its phase, so that it stops after those that deliver mail.
   MakeJoinGate(parts);
   co_return MakeLogins(parts);
 }
 
 base::Result<> MakeLogins(Node::Parts* parts) {
   const NodeConfig& config = parts->config;
-  ASSIGN_OR_RETURN(parts->accounts, AccountService::Make(parts));
+  RETURN_IF_ERROR(MakeAccountService(parts));
   auth::AuthenticatorOptions auth_options;
   auth_options.hostname = parts->config.HostName();
   auth_options.hashing_threads = base::ParseNumber<std::uint32_t>(config.hashing_threads).value_or(0);  // 0 is "auto".
@@ -367,7 +370,7 @@ base::Result<> MakeLogins(Node::Parts* parts) {
   parts->authenticator =
       std::make_unique<auth::Authenticator>(parts->accounts->logins(), parts->world.clock, auth_options);
   parts->authenticator->SetMethods(parts->accounts->logins());
-  parts->console = std::make_unique<ConsoleService>(parts);
+  MakeConsoleService(parts);
   return {};
 }
 
@@ -392,52 +395,20 @@ base::Result<> LoadTls(Node::Parts* parts) {
 
 // From the outside in: no new work, then the log, then the volume.
 async::Task<base::Result<>> StopParts(Node::Parts* parts) {
-  if (parts->health) co_await parts->health->Stop();
-  if (parts->backups) co_await parts->backups->Stop();
-  if (parts->jmap) co_await parts->jmap->Stop();
-  if (parts->console) co_await parts->console->Stop();
-  if (parts->recipient_checks) co_await parts->recipient_checks->Stop();
-  if (parts->correspondents) co_await parts->correspondents->Stop();
-  if (parts->acme) co_await parts->acme->Stop();
-  if (parts->join_gate) co_await parts->join_gate->Stop();
-  if (parts->restored_cluster) co_await parts->restored_cluster->Stop();
-  if (parts->shared_config) co_await parts->shared_config->Stop();
+  using service::Phase;
+  co_await parts->services.StopThrough(Phase::kSiteWork);
   if (parts->cluster) co_await parts->cluster->Withdraw();
   parts->is_stopping = true;
-  if (parts->queue_runner) co_await parts->queue_runner->Stop();
+  co_await parts->services.StopThrough(Phase::kQueueRunner);
   if (parts->log_runs) parts->store->BeginStop();
-  if (parts->retention) co_await parts->retention->Stop();
-  if (parts->space_meter) co_await parts->space_meter->Stop();
-  if (parts->volume_growth) co_await parts->volume_growth->Stop();
-  if (parts->listeners) co_await parts->listeners->Stop();
-  if (parts->peers) co_await parts->peers->Stop();
-  if (parts->front) co_await parts->front->Stop();
-  if (parts->home) co_await parts->home->Stop();
+  co_await parts->services.StopThrough(Phase::kEntrances);
   co_await StopJudgesOfSessionThreads(parts);
   parts->session_threads.Stop();
   if (parts->mail) co_await parts->mail->Stop();
-  if (parts->load_watch) co_await parts->load_watch->Stop();
-  if (parts->held_mail) co_await parts->held_mail->Stop();
-  if (parts->waiting_posts) co_await parts->waiting_posts->Stop();
-  if (parts->open_answers) co_await parts->open_answers->Stop();
-  if (parts->control) co_await parts->control->Stop();
-  if (parts->commands) co_await parts->commands->Stop();
-  if (parts->accounts) co_await parts->accounts->Stop();
-  if (parts->lost_domains) co_await parts->lost_domains->Stop();
-  if (parts->campaigns) co_await parts->campaigns->Stop();
-  if (parts->implicit_labels) co_await parts->implicit_labels->Stop();
-  if (parts->teacher) co_await parts->teacher->Stop();
-  if (parts->known_keeper) co_await parts->known_keeper->Stop();
-  if (parts->dispatcher) co_await parts->dispatcher->Stop();
-  if (parts->signing_keys) co_await parts->signing_keys->Stop();
-  if (parts->dns_list_monitor) co_await parts->dns_list_monitor->Stop();
-  if (parts->dmarc_reports) co_await parts->dmarc_reports->Stop();
-  if (parts->outgoing) co_await parts->outgoing->Stop();
+  co_await parts->services.StopThrough(Phase::kDelivery);
   // Mail from the queue is judged until nobody takes it any more.
-  if (parts->late_judge) co_await parts->late_judge->Stop();
   if (!parts->judges.empty()) co_await parts->judges.front()->Stop();
   if (parts->world.judge) co_await parts->world.judge->Stop();
-  if (parts->search_index) co_await parts->search_index->Stop();
   if (parts->log_runs) co_await parts->store->Stop();
   // What was written above, the other nodes had to get. One of them serves from here on.
   if (parts->cluster) co_await parts->cluster->Stop();
@@ -445,7 +416,7 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   if (parts->log_runs && parts->replicas) co_await parts->replicas->Stop();
   if (parts->log_runs) co_await parts->log->Stop();
   if (parts->log_runs) co_await parts->history->Stop();
-  if (parts->clock_watch) co_await parts->clock_watch->Stop();
+  co_await parts->services.Stop();
   base::Result<> closed;
   if (parts->volume) closed = co_await parts->volume->Close();
   co_return closed;

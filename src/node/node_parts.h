@@ -62,6 +62,7 @@
 #include "replog/local_coordinator.h"
 #include "replog/log.h"
 #include "routing/problem.h"
+#include "service/runner.h"
 #include "sieve/account/runner.h"
 #include "store/mail_store.h"
 
@@ -104,7 +105,7 @@ class Campaigns;
 class ClockWatch;
 class ConsoleService;
 class DavService;
-class HealthChecks;
+class FindingWatch;
 class JmapService;
 class CorrespondentRecords;
 class QueueRunner;
@@ -128,6 +129,8 @@ struct Node::Parts : SessionWorld {
 
   async::WorkerPool file_worker{{.name = "files"}};
   async::WorkerPool signing_worker{{.name = "signing", .threads = base::WorkerThreads()}};
+  service::Runner services{
+      {.executor = executor(), .clock = &checked_clock, .is_coordinator = [this] { return IsCoordinator(); }}};
   Reloader reloader{&file_worker};
   std::unique_ptr<ClockWatch> clock_watch;
   OpenedVolumeFile volume_file;
@@ -205,7 +208,6 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<filter::KnownKeeper> known_keeper;
   std::unique_ptr<CorrespondentRecords> correspondents;
   std::unique_ptr<RecipientChecks> recipient_checks;
-  base::Counter* stopped_accounts = nullptr;
   std::unique_ptr<Campaigns> campaigns;  // Null: a test has its own judge.
   std::unique_ptr<smtp::Admission> admission;
   std::unique_ptr<LoadWatch> load_watch;
@@ -225,7 +227,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<filter::Labels> far_labels;         // Null likewise.
 
   std::unique_ptr<BackupService> backups;
-  std::unique_ptr<HealthChecks> health;
+  std::unique_ptr<FindingWatch> health;
   std::unique_ptr<admin::Commands> commands;
   std::unique_ptr<admin::ClusterCommands> cluster_commands;
   std::unique_ptr<admin::ControlServer> control;
@@ -249,6 +251,7 @@ struct Node::Parts : SessionWorld {
   bool begins_service = false;
   bool is_stopping = false;
 
+  bool IsCoordinator() const { return replicas == nullptr || replicas->serves(); }
   async::Executor executor() const { return world.shard->executor(); }
 };
 

@@ -20,6 +20,7 @@
 #include "front/home.h"
 #include "mail/address/address.h"
 #include "node/accounts/account_service.h"
+#include "node/accounts/accounts_wiring.h"
 #include "node/addresses/served_domains.h"
 #include "node/backup/backup_notices.h"
 #include "node/backup/backup_service.h"
@@ -34,10 +35,9 @@
 #include "node/config/certificate_warnings.h"
 #include "node/config/settings.h"
 #include "node/config/start_warnings.h"
-#include "node/console/console_service.h"
+#include "node/console/console_wiring.h"
 #include "node/dav/dav_service.h"
 #include "node/dns/dns_records.h"
-#include "node/filter/campaigns.h"
 #include "node/filter/filter_check.h"
 #include "node/filter/known_senders.h"
 #include "node/filter/mail_filter.h"
@@ -49,6 +49,8 @@
 #include "node/sieve/sieve_service.h"
 #include "node/storage/backup_commands.h"
 #include "node/storage/conversion.h"
+#include "node/storage/kept_state.h"
+#include "node/storage/new_volume.h"
 #include "node/storage/search_index.h"
 #include "node/storage/space_meter.h"
 #include "node/storage/volume_growth.h"
@@ -127,8 +129,27 @@ admin::ClusterHealth ClusterHealthOf(Node::Parts* parts) {
 }
 
 void MakeBackupService(Node::Parts* parts) {
-  parts->backups = std::make_unique<BackupService>(parts);
-  AddBackupMetrics(parts);
+  parts->backups = std::make_unique<BackupService>(
+      BackupService::World{.executor = parts->executor(),
+                           .config = &parts->config,
+                           .clock = parts->world.clock,
+                           .worker = &parts->file_worker,
+                           .volume = parts->volume.get(),
+                           .log = parts->log.get(),
+                           .mail = parts->mail.get(),
+                           .cluster = parts->cluster.get(),
+                           .commands = parts->commands->table(),
+                           .join_gate = parts->join_gate.get(),
+                           .shared_config = parts->shared_config.get(),
+                           .program = parts->world.program,
+                           .config_path = parts->world.config_path,
+                           .has_replicas = [parts] { return parts->replicas != nullptr; },
+                           .is_coordinator = [parts] { return parts->IsCoordinator(); },
+                           .has_used_log = [parts] { return parts->accounts->HasUsedLog(); },
+                           .lacks_accounts = [parts] { return ClusterLacksAccounts(*parts); },
+                           .has_any_account = [parts] { return HasAnyAccount(parts); }});
+  parts->services.Add(service::Phase::kSiteWork, parts->backups.get());
+  AddBackupMetrics(&parts->metrics, parts->backups.get());
   AddBackupStatusCommands(parts);
   AddBackupRestoreCommands(parts);
   AddBackupCommands(parts);
@@ -138,7 +159,7 @@ void MakeServicesAndAddCommands(Node::Parts* parts) {
   parts->volume_growth->AddTo(parts->commands->table());
   AddConversion(parts);
   MakeBackupService(parts);
-  MakeSearchIndex(parts);
+  AddSearchCommands(parts);
   AddAcmeCommands(parts);
   AddFilterCheck(parts);
   admin::AddDnsListCommands(parts->accounts->site(), parts->dns_list_monitor.get(), parts->commands->table());
@@ -148,10 +169,10 @@ void MakeServicesAndAddCommands(Node::Parts* parts) {
                                                                      ClusterConfigOf(parts), ClusterHealthOf(parts));
   parts->cluster_commands->AddTo(parts->commands->table());
   parts->held_mail->replay()->AddTo(parts->commands->table());
-  if (parts->campaigns) parts->campaigns->AddCommands();
-  parts->console->AddCommands();
-  parts->dav->AddCommands();
-  parts->accounts->AddCommands();
+  if (parts->campaigns) MakeWithdrawals(parts);
+  AddConsoleCommands(parts);
+  parts->dav->AddCommands(parts->accounts->site(), parts->accounts->command_parts(), parts->commands->table());
+  AddAccountServiceCommands(parts);
 }
 
 }  // namespace
@@ -233,6 +254,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
           .sieve_runner = parts->sieve_runner.get(),
           .forwarding = parts->account_forwarding.get(),
           .collections = parts->collections.get()});
+  parts->services.Add(service::Phase::kBackground, parts->commands.get());
   if (std::getenv("POSTHORN_TEST_RESULTS") != nullptr) parts->commands->table()->CheckResults();
   parts->commands->table()->SetChangeGuard(std::bind_front(RefuseChangeBeforeJoin, parts));
   MakeServicesAndAddCommands(parts);
@@ -240,6 +262,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
   ASSIGN_OR_RETURN(admin::ControlSocket socket, admin::ControlSocket::Open(parts->config.ControlSocketPath()));
   parts->control = std::make_unique<admin::ControlServer>(parts->executor(), std::move(socket),
                                                           parts->commands->table(), admin::ControlServerOptions{});
+  parts->services.Add(service::Phase::kBackground, parts->control.get());
   return {};
 }
 

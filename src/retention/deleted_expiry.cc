@@ -1,6 +1,5 @@
 #include "retention/deleted_expiry.h"
 
-#include "async/deadline.h"
 #include "base/log.h"
 #include "gateway/host.h"
 #include "retention/folder_rules.h"
@@ -8,47 +7,30 @@
 namespace retention {
 namespace {
 
-constexpr std::chrono::milliseconds kTendEvery{200};
 constexpr std::chrono::minutes kExpireEvery{10};
 // The volume is short of space when less than this share of it can be filled before mail is deferred.
 constexpr std::uint64_t kShortMarginPercent = 3;
 constexpr std::chrono::seconds kRoundWhileShort{1};
 // Looking for old uploads reads the row of every blob.
-constexpr std::uint64_t kRoundsBetweenThinning = 60;
+constexpr std::chrono::minutes kBetweenEarlyExpiries{1};
 
 }  // namespace
 
 void DeletedExpiry::SetKeepTime(std::chrono::days keep) {
   world_.deleted->SetKeeping(keep.count() > 0);
   keep_ = keep;
-  next_expiry_ = {};
+  keep_set_.Wake();
 }
 
-void DeletedExpiry::Start() {
-  next_expiry_ = world_.clock->SteadyNow() + kWaitAfterStart;
-  tasks_.Spawn(Run());
-}
-
-async::Task<void> DeletedExpiry::Run() {
-  co_await Survey();
-  for (;;) {
-    co_await async::Sleep(kTendEvery);
-    co_await Tend();
-  }
-}
-
-async::Task<void> DeletedExpiry::Tend() {
-  if (world_.log->BytesOverMargin(kShortMarginPercent) == 0) {
-    rounds_short_ = 0;
-  } else if (world_.clock->SteadyNow() >= next_round_short_) {
-    if (rounds_short_++ % kRoundsBetweenThinning == 0) co_await ExpireUploadsEarly();
-    co_await Survey();
-    next_round_short_ = world_.clock->SteadyNow() + kRoundWhileShort;
-  }
-  if (world_.clock->SteadyNow() >= next_expiry_) {
-    next_expiry_ = world_.clock->SteadyNow() + kExpireEvery;
-    co_await ExpireOld();
-  }
+std::vector<service::Job> DeletedExpiry::Jobs() {
+  const auto shortage = [this]() -> std::uint64_t { return IsShortOfSpace() ? 1 : 0; };
+  return {{.name = "expiry of deleted mail",
+           .first_after = kWaitAfterStart,
+           .retry_max = kExpireEvery,
+           .trigger = &keep_set_,
+           .run = [this] { return ExpireOld(); }},
+          {.name = "early expiry of uploads", .watches = shortage, .run = [this] { return ExpireUploadsEarly(); }},
+          {.name = "count of deleted mail", .watches = shortage, .run = [this] { return CountWhileShort(); }}};
 }
 
 async::Task<base::Result<store::Usage>> DeletedExpiry::Purge(std::chrono::days age, std::uint64_t bytes_max) {
@@ -75,29 +57,52 @@ base::WallTime DeletedExpiry::TimeBefore(std::chrono::days age) const {
   return age.count() == 0 ? base::WallTime::max() : world_.clock->WallNow() - age;
 }
 
-async::Task<void> DeletedExpiry::ExpireOld() {
+bool DeletedExpiry::IsShortOfSpace() const {
+  return world_.log->BytesOverMargin(kShortMarginPercent) > 0;
+}
+
+async::Task<base::Result<service::NextRun>> DeletedExpiry::ExpireOld() {
+  base::Result<> expired;
+  bool has_removed = false;
   for (const auto& [partition, survey] : co_await Survey()) {
     const base::WallTime before = TimeBefore(keep_);
     if (survey.oldest >= before || !world_.log->Leads(partition)) continue;
     // Not through the gateway: after a failover, another node would compare `before` with its own clock.
     const base::Result<store::Usage> removed = co_await world_.deleted->Forget(partition, before, UINT64_MAX);
-    if (removed) kept_ -= *removed;
+    if (removed) {
+      has_removed = true;
+    } else {
+      expired = std::unexpected(removed.error());
+    }
   }
-  if (blob_bytes_ == 0) co_return;
-  for (const replog::PartitionId partition : gateway::MailboxPartitions(*world_.log)) {
-    // What fails now is due again in the next round.
-    if (world_.log->Leads(partition))
-      base::Ignore(co_await world_.blobs->ExpireUploads(partition, store::kUploadsKept));
-  }
+  if (has_removed) co_await Survey();
+  if (blob_bytes_ > 0) CO_RETURN_IF_ERROR(co_await ExpireUploads(store::kUploadsKept));
+  CO_RETURN_IF_ERROR(expired);
+  co_return service::NextRun::After(kExpireEvery);
 }
 
-// What fails here is due again a minute later.
-async::Task<void> DeletedExpiry::ExpireUploadsEarly() {
+async::Task<base::Result<service::NextRun>> DeletedExpiry::ExpireUploadsEarly() {
+  if (!IsShortOfSpace()) co_return service::NextRun::WhenWoken();
+  const base::Result<> expired = co_await ExpireUploads(store::kUploadsKeptAtLeast);
+  world_.log->WantRoom();
+  CO_RETURN_IF_ERROR(expired);
+  co_return service::NextRun::After(kBetweenEarlyExpiries);
+}
+
+async::Task<base::Result<service::NextRun>> DeletedExpiry::CountWhileShort() {
+  const bool is_short = IsShortOfSpace();
+  co_await Survey();
+  co_return is_short ? service::NextRun::After(kRoundWhileShort) : service::NextRun::WhenWoken();
+}
+
+async::Task<base::Result<>> DeletedExpiry::ExpireUploads(std::chrono::hours age) {
+  base::Result<> all;
   for (const replog::PartitionId partition : gateway::MailboxPartitions(*world_.log)) {
     if (!world_.log->Leads(partition)) continue;
-    base::Ignore(co_await world_.blobs->ExpireUploads(partition, store::kUploadsKeptAtLeast));
+    const auto expired = co_await world_.blobs->ExpireUploads(partition, age);
+    if (!expired) all = std::unexpected(expired.error());
   }
-  world_.log->WantRoom();
+  co_return all;
 }
 
 async::Task<DeletedExpiry::Surveys> DeletedExpiry::Survey() {

@@ -18,10 +18,6 @@ using ::testing::ElementsAre;
 class Expiry : public testing::Test {
  protected:
   Expiry() { deleted_.SetKeepTime(days(14)); }
-  ~Expiry() override {
-    node_.Run(folders_.Stop());
-    node_.Run(deleted_.Stop());
-  }
 
   store::MailboxId Find(std::string name) { return node_.Do(node_.store().FindMailbox(alice_, std::move(name))).id; }
   std::vector<std::uint32_t> UidsOf(std::string name) {
@@ -34,8 +30,8 @@ class Expiry : public testing::Test {
   void Pass(hours time) {
     for (; time > hours(0); time -= hours(6)) {
       node_.clock().Advance(hours(6));
-      node_.Do(folders_.RunRound());
-      node_.Run(deleted_.Tend());
+      node_.Do(folders_.RoundJob().run());
+      for (const service::Job& job : deleted_.Jobs()) node_.Do(job.run());
     }
   }
   store::DeletedPage Deleted() { return node_.Do(mail_.ListDeleted(alice_, {})); }
@@ -44,10 +40,10 @@ class Expiry : public testing::Test {
   store::AccountId alice_ = node_.AddAccount("alice@example.test").id;
   gateway::Client mail_{{.executor = node_.executor(), .log = &node_.log(), .store = &node_.store(), .queue = nullptr}};
   std::vector<history::Arrival> removed_;
-  FolderExpiry folders_{{node_.executor(), &node_.clock(), &node_.log(), &node_.store(), &mail_,
+  FolderExpiry folders_{{&node_.clock(), &node_.log(), &node_.store(), &mail_,
                          [this](history::Arrival arrival) { removed_.push_back(std::move(arrival)); }}};
-  DeletedExpiry deleted_{{node_.executor(), &node_.clock(), &node_.log(), node_.store().deleted(), &mail_,
-                          node_.store().blobs(), [](replog::PartitionId) { return true; }}};
+  DeletedExpiry deleted_{{&node_.clock(), &node_.log(), node_.store().deleted(), &mail_, node_.store().blobs(),
+                          [](replog::PartitionId) { return true; }}};
 };
 
 TEST_F(Expiry, MailGoesAfterItsDaysInTheFolderAndCanBeUndeletedForAWhile) {

@@ -36,26 +36,28 @@ async::Task<base::Result<>> StoreAges(gateway::Client* mail, store::AccountId ac
                                            });
 }
 
+void LogFailedRound(const base::Error& error) {
+  base::LogWarning("retention_failed", {{"error", error.message()}, {"note", "the next round tries again"}});
+}
+
 }  // namespace
 
 void FolderExpiry::SetRules(FolderRules rules) {
   rules_ = std::move(rules);
-  is_due_ = true;
-  changed_.NotifyAll();
+  rules_set_.Wake();
 }
 
-async::Task<void> FolderExpiry::Run() {
-  is_due_ = false;
-  for (std::chrono::minutes wait = kWaitAfterStart;; wait = kRoundEvery) {
-    if (!is_due_) co_await changed_.WaitFor(wait);
-    is_due_ = false;
-    if (const base::Result<> done = co_await RunRound(); !done.has_value()) {
-      base::LogWarning("retention_failed", {{"error", done.error().message()}, {"note", "the next round tries again"}});
-    }
-  }
+service::Job FolderExpiry::RoundJob() {
+  return {.name = "retention rules",
+          .first_after = kWaitAfterStart,
+          .retry_min = std::chrono::seconds(5),
+          .retry_max = kRoundEvery,
+          .trigger = &rules_set_,
+          .log_failure = LogFailedRound,
+          .run = [this] { return RunRound(); }};
 }
 
-async::Task<base::Result<>> FolderExpiry::RunRound() {
+async::Task<base::Result<service::NextRun>> FolderExpiry::RunRound() {
   std::vector<replog::PartitionId> led = gateway::MailboxPartitions(*world_.log);
   std::erase_if(led, [this](replog::PartitionId partition) { return !world_.log->Leads(partition); });
   base::Result<> round;
@@ -70,7 +72,8 @@ async::Task<base::Result<>> FolderExpiry::RunRound() {
     }
     after = accounts.back().address;
   }
-  co_return round;
+  CO_RETURN_IF_ERROR(round);
+  co_return service::NextRun::After(kRoundEvery);
 }
 
 async::Task<base::Result<>> FolderExpiry::ApplyTo(store::Account account) {

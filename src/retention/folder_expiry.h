@@ -8,22 +8,20 @@
 #include <vector>
 
 #include "async/asio.h"
-#include "async/notifier.h"
-#include "async/task_group.h"
 #include "base/clock.h"
 #include "gateway/client.h"
 #include "history/event.h"
 #include "retention/folder_rules.h"
+#include "service/service.h"
 
 namespace retention {
 
 // What it expunges can be undeleted like any other mail.
 //
-// Thread: the engine's. Borrows what the world names. Start() once, and await Stop() before the store stops.
+// Thread: the engine's. Borrows what the world names.
 class FolderExpiry {
  public:
   struct World {
-    async::Executor executor;
     const base::Clock* clock = nullptr;
     replog::Log* log = nullptr;
     store::MailStore* store = nullptr;
@@ -36,16 +34,11 @@ class FolderExpiry {
     std::function<std::string(const store::Account&)> address_of = &store::Account::address;
   };
 
-  explicit FolderExpiry(World world)
-      : world_(std::move(world)), changed_(world_.executor), tasks_(world_.executor, "retention") {}
+  explicit FolderExpiry(World world) : world_(std::move(world)) {}
 
-  // After Start(), a round begins at once.
+  // If the job has started, a round begins at once.
   void SetRules(FolderRules rules);
-  void Start() { tasks_.Spawn(Run()); }
-  async::Task<void> Stop() { return tasks_.Stop(); }
-
-  // Goes through all accounts once. Errors: the first one; the other accounts are done all the same.
-  async::Task<base::Result<>> RunRound();
+  service::Job RoundJob();
 
  private:
   struct Due {
@@ -55,15 +48,14 @@ class FolderExpiry {
     std::uint32_t below = 0;  // Messages with smaller UIDs go.
   };
 
-  async::Task<void> Run();
+  // Goes through all accounts once. Errors: the first one; the other accounts are done all the same.
+  async::Task<base::Result<service::NextRun>> RunRound();
   async::Task<base::Result<>> ApplyTo(store::Account account);
   async::Task<base::Result<>> Expire(Due due);
 
   World world_;
   FolderRules rules_;
-  bool is_due_ = false;
-  async::Notifier changed_;
-  async::TaskGroup tasks_;
+  service::Trigger rules_set_;
 };
 
 }  // namespace retention

@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "search/file_update.h"
 #include "search/mailbox_tail.h"
+#include "service/finding.h"
 
 namespace search {
 namespace {
@@ -35,6 +36,17 @@ void Indexer::Start() {
   store_->SetTextIndex(this);
   tasks_.Spawn(Run());
   documents_.Start();
+}
+
+void Indexer::AddFindings(service::Findings* findings) const {
+  if (failure_) {
+    service::AddFinding(service::FindingCode::kSearchIndexFailing,
+                        "mail is not being indexed, so searches get slower: " + failure_->message(), findings);
+  }
+  if (const std::optional<std::string> failure = documents_.Status().failure) {
+    service::AddFinding(service::FindingCode::kAttachmentSearchFailing,
+                        "searches miss attachments that are not being read: " + *failure, findings);
+  }
 }
 
 async::Task<void> Indexer::Stop() {

@@ -21,6 +21,7 @@
 #include "base/worker_threads.h"
 #include "search/catalog.h"
 #include "search/documents/document_index.h"
+#include "service/service.h"
 #include "store/mail_store.h"
 #include "store/text_index.h"
 
@@ -62,14 +63,17 @@ struct IndexStatus {
   std::uint64_t searches = 0;
 };
 
-// Thread: the store's shard. Borrows the store. Start() once, and await Stop() before the store stops.
+// Its work is no job, because Stop() must interrupt SQLite before that work can end.
+//
+// Thread: the store's shard. Borrows the store. Await Stop() before the store stops.
 // Durability: none is needed. Whatever is missing, damaged or out of date is rebuilt, and is scanned until then.
-class Indexer final : public store::TextIndex {
+class Indexer final : public store::TextIndex, public service::Service {
  public:
   Indexer(async::Executor executor, store::MailStore* store, IndexerOptions options);
 
-  void Start();
-  async::Task<void> Stop();
+  void Start() override;
+  void AddFindings(std::vector<service::Finding>* findings) const override;
+  async::Task<void> Stop() override;
 
   void SetSettings(const IndexSettings& settings);
   // Discards all files, and makes them again in the background.

@@ -21,7 +21,7 @@ import sys
 LEVELS = [
     ["base"],
     ["async"],
-    ["mffs/device", "backup/target"],
+    ["mffs/device", "backup/target", "service"],
     ["mffs", "net", "mail", "raft", "backup/repository"],
     ["replog", "net/http", "smtp/proto", "imap/proto", "pop3/proto", "managesieve/proto", "sieve", "cluster/map", "cluster/peer",
      "vobject"],

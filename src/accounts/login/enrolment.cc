@@ -42,6 +42,11 @@ Task<Result<bool>> HasAnyEnrolmentPeriod(gateway::Client* mail) {
   co_return std::ranges::any_of(own, [&](const auto& row) { return has_period(row.second.own); });
 }
 
+void LogFailedEnrolmentSweep(const base::Error& error) {
+  base::LogWarning("enrolment_sweep_failed",
+                   {{"why", error.message()}, {"do", "if it repeats, see `posthorn status`"}});
+}
+
 }  // namespace
 
 FactorDuty FactorDuty::Of(const store::SiteTable& table, const Policy& policy, store::AccountId id,
@@ -66,24 +71,22 @@ bool NeedsAppPasswords(const Site& site, const store::Account& account, bool has
          FactorDuty::Of(site, account).RequiresAppPasswords(has_factor);
 }
 
-Task<void> EnrolmentWatch::Run() {
-  const store::SiteTable* const table = &world_.site->mail->site_table();
-  std::uint64_t revision = store::kNoRevision;
-  base::SteadyTime due{};
-  for (;;) {
-    co_await async::Sleep(std::chrono::seconds(1));
-    if (!MayHaveMailPolicies(*table) || !world_.is_coordinator()) continue;
-    // A new account does not change the table.
-    if (revision == table->revision() && world_.site->clock->SteadyNow() < due) continue;
-    revision = table->revision();
-    due = world_.site->clock->SteadyNow() + kSweepInterval;
-    const Result<std::size_t> swept = co_await Sweep();
-    if (!swept) {
-      base::LogWarning("enrolment_sweep_failed",
-                       {{"why", swept.error().message()}, {"do", "if it repeats, see `posthorn status`"}});
-    }
-    co_await async::Sleep(kPauseForEachAccount * swept.value_or(0));
-  }
+service::Job EnrolmentWatch::SweepJob() {
+  return {.name = "periods for enrolling",
+          .where = service::Where::kCoordinator,
+          .first_after = std::chrono::seconds(1),
+          .watches = [this] { return world_.site->mail->site_table().revision(); },
+          .log_failure = LogFailedEnrolmentSweep,
+          .run = [this] { return SweepAndPause(); }};
+}
+
+Task<Result<service::NextRun>> EnrolmentWatch::SweepAndPause() {
+  if (!MayHaveMailPolicies(world_.site->mail->site_table())) co_return service::NextRun::WhenWoken();
+  ASSIGN_OR_CO_RETURN(const std::size_t swept, co_await Sweep());
+  // The pause is part of the run, so that a change of the table cannot shorten it.
+  co_await async::Sleep(kPauseForEachAccount * swept);
+  // A new account does not change the table.
+  co_return service::NextRun::After(kSweepInterval);
 }
 
 Task<Result<std::size_t>> EnrolmentWatch::Sweep() {

@@ -14,6 +14,7 @@
 #include "accounts/site.h"
 #include "base/clock.h"
 #include "base/fields.h"
+#include "service/service.h"
 
 namespace accounts {
 
@@ -63,18 +64,18 @@ class EnrolmentWatch {
  public:
   struct World {
     const Site* site = nullptr;
-    std::function<bool()> is_coordinator;
     std::function<async::Task<void>()> recheck_sessions;  // On all nodes.
   };
 
   explicit EnrolmentWatch(World world) : world_(std::move(world)) {}
 
-  // Sweeps at the coordinator after each change of the site table, and else each minute. It ends by cancellation.
-  async::Task<void> Run();
+  // Sweeps at the coordinator after each change of the site table, and else each minute.
+  service::Job SweepJob();
   // Returns how many accounts it has looked at. It can be repeated after an error.
   async::Task<base::Result<std::size_t>> Sweep();
 
  private:
+  async::Task<base::Result<service::NextRun>> SweepAndPause();
   async::Task<base::Result<>> TellUser(store::Account account, base::WallTime deadline) const;
 
   const World world_;

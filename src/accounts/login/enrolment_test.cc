@@ -53,13 +53,10 @@ class Enrolment : public testing::Test {
   std::set<store::AccountId> enrolled_;
   store::AccountId unreachable_{};
   int rechecks_ = 0;
-  EnrolmentWatch watch_{{.site = &site_,
-                         .is_coordinator = [] { return true; },
-                         .recheck_sessions =
-                             [this] {
-                               rechecks_ += 1;
-                               return Nothing();
-                             }}};
+  EnrolmentWatch watch_{{.site = &site_, .recheck_sessions = [this] {
+                           rechecks_ += 1;
+                           return Nothing();
+                         }}};
   const store::Account alice_ = node_.AddAccount("alice@example.test");
   const base::WallTime start_ = node_.clock().WallNow();
 };
@@ -95,6 +92,22 @@ TEST_F(Enrolment, OnlyUsersWithoutAFactorAreToldAndOnlyOnce) {
   enrolled_.clear();
   Wait(days(1));
   EXPECT_EQ(DutyOf(bob).deadline, start_ + days(14));
+}
+
+TEST_F(Enrolment, TheJobRestsWithoutAPolicyAndReturnsTheErrorOfASweep) {
+  const service::Job job = watch_.SweepJob();
+  EXPECT_FALSE(node_.Do(job.run()).pause.has_value());
+  const std::uint64_t watched = job.watches();
+  SetPolicy(kEverybody, 14);
+  node_.Do(Commit(&site_, {PutRow(PolicyRow::kSiteKey, PolicyTextsRow())}));
+  EXPECT_NE(job.watches(), watched);
+  const store::Account bob = node_.AddAccount("bob@example.test");
+  node_.Do(mail_.ChangeValues(bob.id, {{.name = "site/any", .bytes = "value"}}));
+  unreachable_ = bob.id;
+  EXPECT_FALSE(node_.Run(job.run()).has_value());
+  unreachable_ = {};
+  EXPECT_TRUE(node_.Do(job.run()).pause.has_value());
+  EXPECT_EQ(MailsOf(bob), 1u);
 }
 
 TEST_F(Enrolment, ThePeriodOfAUserWhoCannotBeToldBeginsLater) {

@@ -192,7 +192,7 @@ Answer RemoveDomain(const AccountParts* parts, op::DomainRemove request) {
   const bool is_former = accounts::IsFormerDomain(parts->mail()->site_table(), name);
   ASSIGN_OR_CO_RETURN(const accounts::ScopeChanges ended, co_await accounts::EndDomain(parts->site, name));
   base::Ignore(co_await ForgetDomainStatistics(parts, name));  // They expire, and domain.add does it again.
-  // A key that has signed stays, because a server can send for a domain that it does not receive for.
+  // Any other key stays, because a server can send for a domain that it does not receive for.
   if (const auto unused = parts->signing_keys->ProvisionalKeyOf(name))
     base::Ignore(co_await parts->signing_keys->Remove(name, unused->key.selector));
   held.reset();

@@ -105,7 +105,7 @@ Answer CheckCluster(cluster::member::Member* member, const CountAccounts* count)
   std::uint64_t total = 0;
   for (const auto& [partition, number] : accounts) total += number;
   std::vector<std::string> warnings;
-  for (Finding& finding : FindingsOfLosses(*member)) warnings.push_back(std::move(finding.detail));
+  for (service::Finding& finding : FindingsOfLosses(*member)) warnings.push_back(std::move(finding.detail));
   if (const std::size_t all = member->map().map().MailboxPartitions(); accounts.size() < all) {
     warnings.push_back(fmt::format(
         "the accounts of {} partitions are not counted, because their nodes are down or busy", all - accounts.size()));
@@ -127,24 +127,25 @@ std::vector<Loss> FatalLosses(const cluster::member::Member& member) {
   return losses;
 }
 
-Findings FindingsOfLosses(const cluster::member::Member& member) {
+service::Findings FindingsOfLosses(const cluster::member::Member& member) {
   if (!member.WhyExcluded().empty()) return {};
   const std::vector<Loss> fatal = FatalLosses(member);
-  Findings findings;
+  service::Findings findings;
   if (const std::string nodes = NamesOfLosses(fatal, false); !nodes.empty()) {
-    AddFinding(FindingCode::kNodeLossFatal,
-               fmt::format("the cluster would not survive the loss of {} now; see `posthorn cluster check`", nodes),
-               &findings);
+    service::AddFinding(
+        service::FindingCode::kNodeLossFatal,
+        fmt::format("the cluster would not survive the loss of {} now; see `posthorn cluster check`", nodes),
+        &findings);
   }
   if (const std::string zones = NamesOfLosses(fatal, true); !zones.empty()) {
-    AddFinding(
-        FindingCode::kZoneLossFatal,
+    service::AddFinding(
+        service::FindingCode::kZoneLossFatal,
         fmt::format("the cluster would not survive the loss of {}; {}", zones, AdviceOnZones(member.map().map())),
         &findings);
   }
   if (const std::string nodes = NamesOfLosses(member.losses_without_room(), false); !nodes.empty()) {
-    AddFinding(
-        FindingCode::kNoRoomToRebuild,
+    service::AddFinding(
+        service::FindingCode::kNoRoomToRebuild,
         fmt::format(
             "if {} were lost, the others would have no room to rebuild its replicas; grow the volumes or add a node",
             nodes),

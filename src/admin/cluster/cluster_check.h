@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "admin/control/command_table.h"
-#include "admin/findings/finding.h"
 #include "cluster/member/member.h"
+#include "service/finding.h"
 
 namespace admin {
 
@@ -24,7 +24,7 @@ Answer CheckCluster(cluster::member::Member* member, const CountAccounts* count)
 
 // Returns the losses that would stop a group. One or two nodes without zones promise no failover, and so have none.
 std::vector<cluster::map::Loss> FatalLosses(const cluster::member::Member& member);
-Findings FindingsOfLosses(const cluster::member::Member& member);
+service::Findings FindingsOfLosses(const cluster::member::Member& member);
 // Returns one sentence for all moves that have the same reason and obstacle.
 std::vector<std::string> WarningsOfBlockedMoves(const cluster::member::Member& member);
 

@@ -106,7 +106,7 @@ Answer ClusterCommands::Join(op::ClusterJoin request) {
 
 async::Task<Assessment> ClusterCommands::Assess(ClusterHealth::Question question) {
   if (cluster_->member() != nullptr) co_return co_await AssessCluster(cluster_->member(), question);
-  Findings own = co_await health_.own->Find(question.patience);
+  service::Findings own = co_await health_.own->Find(question.patience);
   co_return Assessment{.findings = FindingList(std::move(own))};
 }
 
@@ -134,7 +134,7 @@ async::Task<Assessment> ClusterCommands::AssessCluster(cluster::member::Member* 
     if (const auto space = health.spaces.find(node.value()); space != health.spaces.end())
       row.as_object()["space"] = space->second;
   }
-  Findings findings = FindingsOfCluster(*member, counts, config_, needs_force, health);
+  service::Findings findings = FindingsOfCluster(*member, counts, config_, needs_force, health);
   std::ranges::move(health.findings, std::back_inserter(findings));
   dates_.Stamp(&findings, clock_->WallNow());
   FindingList list(std::move(findings));

@@ -22,7 +22,8 @@ namespace {
 constexpr std::chrono::seconds kHealthAnswerWaitMax{2};
 
 async::Task<base::Result<json::object>> HealthAnswer(const ClusterHealth* health, op::NodeHealth request) {
-  const Findings findings = co_await health->own->Find(OwnFindings::kRecent);
+  const OwnFindings::Patience patience = request.without_space ? OwnFindings::kOfLastRound : OwnFindings::kRecent;
+  const service::Findings findings = co_await health->own->Find(patience);
   json::object answer = NodeFindingsJson(findings);
   if (request.without_space) co_return answer;
   json::object space = co_await health->space();
@@ -32,8 +33,8 @@ async::Task<base::Result<json::object>> HealthAnswer(const ClusterHealth* health
 
 async::Task<void> AddOwnHealth(const ClusterHealth* health, raft::NodeId self, ClusterHealth::Question question,
                                ClusterHealth::Collected* found) {
-  Findings findings = co_await health->own->Find(question.patience);
-  for (Finding& finding : findings) finding.node = self.value();
+  service::Findings findings = co_await health->own->Find(question.patience);
+  for (service::Finding& finding : findings) finding.node = self.value();
   std::ranges::move(findings, std::back_inserter(found->findings));
   if (!question.wants_space) co_return;
   json::object space = co_await health->space();
@@ -47,7 +48,7 @@ async::Task<void> AskForHealth(cluster::member::Member* member, raft::NodeId nod
       wants_space ? R"({"command":"node.health"})" : R"({"command":"node.health","without_space":true})";
   const auto line = co_await async::WithDeadline(member->AskToRun(node, std::move(command)), kHealthAnswerWaitMax);
   if (!line) {
-    found->findings.push_back({.code = FindingCode::kChecksLate,
+    found->findings.push_back({.code = service::FindingCode::kChecksLate,
                                .detail = "the health check did not answer in time; run `posthorn status` there",
                                .node = node.value()});
   }

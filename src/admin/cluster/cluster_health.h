@@ -9,9 +9,9 @@
 #include "admin/cluster/cluster_check.h"
 #include "admin/commands/status_command.h"
 #include "admin/control/command_table.h"
-#include "admin/findings/finding.h"
 #include "admin/findings/own_findings.h"
 #include "cluster/member/member.h"
+#include "service/finding.h"
 
 namespace admin {
 
@@ -19,10 +19,11 @@ namespace admin {
 struct ClusterHealth {
   struct Question {
     OwnFindings::Patience patience;  // For this node's checks.
-    bool wants_space = true;         // That makes each node count its mail again.
+    // With the space, each node counts its mail and runs its checks again. Without it, the others answer from memory.
+    bool wants_space = true;
   };
   struct Collected {
-    Findings findings;                                    // All of this node, and what each reachable node has told.
+    service::Findings findings;                           // All of this node, and what each reachable node has told.
     std::map<std::uint32_t, boost::json::object> spaces;  // By node.
     bool has_all_nodes = true;                            // Every node that is not removed has answered.
   };

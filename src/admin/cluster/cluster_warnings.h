@@ -5,8 +5,8 @@
 
 #include "admin/cluster/cluster_commands.h"
 #include "admin/cluster/cluster_health.h"
-#include "admin/findings/finding.h"
 #include "cluster/member/member.h"
+#include "service/finding.h"
 
 namespace admin {
 
@@ -14,9 +14,10 @@ std::string DescribeBrokenLink(cluster::member::BrokenLink link);
 
 // Returns what this node sees of the cluster. `counts` are those of the coordinator, and `needs_force` is
 // Member::NeedsForce().
-Findings FindingsOfCluster(const cluster::member::Member& member, const cluster::member::CopyCounts& counts,
-                           const ClusterConfig& config, bool needs_force, const ClusterHealth::Collected& health);
+service::Findings FindingsOfCluster(const cluster::member::Member& member, const cluster::member::CopyCounts& counts,
+                                    const ClusterConfig& config, bool needs_force,
+                                    const ClusterHealth::Collected& health);
 // Returns the part of that which is about broken links, and about nodes that this one does not reach.
-Findings FindingsOfSilentNodes(const cluster::member::Member& member);
+service::Findings FindingsOfSilentNodes(const cluster::member::Member& member);
 
 }  // namespace admin

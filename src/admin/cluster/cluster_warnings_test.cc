@@ -28,13 +28,14 @@ TEST_F(ClusterWarnings, ANodeThatIsTooOldIsLoggedOnceAndNamedUntilItIsUpgraded) 
   for (int attempt = 0; attempt < 2; ++attempt) RefusalOfStream(cluster::peer::kStreamVersionOfCluster6 - 1);
   base::SetLogSink(nullptr);
   EXPECT_THAT(lines, testing::Contains(testing::HasSubstr("cluster_node_too_old node=2 do=\"" + remedy)).Times(1));
-  const Findings findings = FindingsOfSilentNodes(member);
+  const service::Findings findings = FindingsOfSilentNodes(member);
   ASSERT_EQ(findings.size(), 1u);
   EXPECT_EQ(findings.front().subject, "node 2");
   EXPECT_EQ(findings.front().detail, "node 2 runs a release that is too old for this node; " + remedy);
 
   EXPECT_EQ(RefusalOfStream(cluster::peer::kStreamVersion), "");
-  for (const Finding& finding : FindingsOfSilentNodes(member)) EXPECT_NE(finding.code, FindingCode::kNodeTooOld);
+  for (const service::Finding& finding : FindingsOfSilentNodes(member))
+    EXPECT_NE(finding.code, service::FindingCode::kNodeTooOld);
 }
 
 }  // namespace

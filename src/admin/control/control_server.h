@@ -14,6 +14,7 @@
 #include "async/asio.h"
 #include "async/task_group.h"
 #include "base/result.h"
+#include "service/service.h"
 
 namespace admin {
 
@@ -28,13 +29,13 @@ struct ControlServerOptions {
 // by a client that goes; Stop() leaves it to what it had proposed by then.
 //
 // Thread: one shard, the node's. Borrows the table, which outlives it. Stop() is awaited before destruction.
-class ControlServer {
+class ControlServer final : public service::Service {
  public:
   ControlServer(async::Executor executor, ControlSocket socket, const CommandTable* table,
                 ControlServerOptions options);
 
-  void Start() { tasks_.Spawn(AcceptLoop()); }
-  async::Task<void> Stop();
+  void Start() override { tasks_.Spawn(AcceptLoop()); }
+  async::Task<void> Stop() override;
 
  private:
   using Protocol = asio::local::stream_protocol;

@@ -32,7 +32,7 @@ json::array FindingListJson(const FindingList& list) {
       details.push_back(json::object{{"text", JsonText(detail.text)},
                                      {"nodes", json::array(detail.nodes.begin(), detail.nodes.end())}});
     }
-    const FindingKind& kind = KindOf(entry.code);
+    const service::FindingKind& kind = service::KindOf(entry.code);
     rows.push_back(json::object{{"code", kind.name},
                                 {"severity", ToString(kind.severity)},
                                 {"subject", JsonText(entry.subject)},
@@ -45,14 +45,14 @@ json::array FindingListJson(const FindingList& list) {
 }
 
 // The summary has sentences of its own for the states of the cluster, and quotes the other critical findings.
-bool IsQuotedBySummary(const FindingKind& kind) {
-  return kind.severity == FindingSeverity::kCritical && kind.scope != FindingScope::kCluster;
+bool IsQuotedBySummary(const service::FindingKind& kind) {
+  return kind.severity == service::FindingSeverity::kCritical && kind.scope != service::FindingScope::kCluster;
 }
 
 // Scripts take a row with a key such as "volume.size" to be about the node that they have asked.
 json::object StatusRowOfFinding(const FindingList::Entry& entry, const FindingList::Detail& detail,
                                 std::uint32_t self) {
-  const FindingKind& kind = KindOf(entry.code);
+  const service::FindingKind& kind = service::KindOf(entry.code);
   std::set<std::uint32_t> others = detail.nodes;
   const bool is_elsewhere = !others.empty() && others.erase(self) == 0;
   std::string text = is_elsewhere ? TextWithNodes(detail) : detail.text;
@@ -61,13 +61,14 @@ json::object StatusRowOfFinding(const FindingList::Entry& entry, const FindingLi
   const std::string_view own_key = kind.key.empty() ? std::string_view(entry.subject) : kind.key;
   json::object row;
   row["key"] = JsonText(is_elsewhere ? "cluster" : own_key);
-  row[kind.severity == FindingSeverity::kNote ? "note" : "warning"] = JsonText(text);
+  row[kind.severity == service::FindingSeverity::kNote ? "note" : "warning"] = JsonText(text);
   if (IsQuotedBySummary(kind)) row["critical"] = true;
   if (is_elsewhere) row["elsewhere"] = true;
   return row;
 }
 
-Finding FindingOfRow(const json::object& row, FindingCode code, std::string_view text_name, std::uint32_t node) {
+service::Finding FindingOfRow(const json::object& row, service::FindingCode code, std::string_view text_name,
+                              std::uint32_t node) {
   const auto seconds = static_cast<std::int64_t>(std::min(CountIn(row, "since"), kFindingSinceSecondsMax));
   return {.code = code,
           .subject = StringIn(row, "subject"),
@@ -82,7 +83,7 @@ void AddFindingsToStatus(const FindingList& list, std::uint32_t self, json::obje
   json::array warnings;
   json::array notes;
   for (const FindingList::Entry& entry : list.entries()) {
-    json::array& rows = KindOf(entry.code).severity == FindingSeverity::kNote ? notes : warnings;
+    json::array& rows = service::KindOf(entry.code).severity == service::FindingSeverity::kNote ? notes : warnings;
     for (const FindingList::Detail& detail : entry.details) rows.push_back(StatusRowOfFinding(entry, detail, self));
   }
   (*status)["findings"] = FindingListJson(list);
@@ -96,12 +97,12 @@ void AddFindingsToClusterStatus(const FindingList& list, json::object* status) {
   json::array blocked;
   json::array notes;
   for (const FindingList::Entry& entry : list.entries()) {
-    const FindingKind& kind = KindOf(entry.code);
+    const service::FindingKind& kind = service::KindOf(entry.code);
     for (const FindingList::Detail& detail : entry.details) {
       const json::string text = JsonText(TextWithNodes(detail));
-      (kind.severity == FindingSeverity::kNote ? notes : warnings).push_back(text);
+      (kind.severity == service::FindingSeverity::kNote ? notes : warnings).push_back(text);
       if (IsQuotedBySummary(kind)) critical.push_back(text);
-      if (entry.code == FindingCode::kMovesBlocked) blocked.push_back(text);
+      if (entry.code == service::FindingCode::kMovesBlocked) blocked.push_back(text);
     }
   }
   (*status)["findings"] = FindingListJson(list);
@@ -111,33 +112,35 @@ void AddFindingsToClusterStatus(const FindingList& list, json::object* status) {
   (*status)["notes"] = std::move(notes);
 }
 
-json::object NodeFindingsJson(const Findings& findings) {
+json::object NodeFindingsJson(const service::Findings& findings) {
   json::array warnings;
   json::array notes;
-  for (const Finding& finding : findings) {
-    const FindingKind& kind = KindOf(finding.code);
-    if (kind.scope != FindingScope::kNode) continue;
-    const bool is_note = kind.severity == FindingSeverity::kNote;
+  for (const service::Finding& finding : findings) {
+    const service::FindingKind& kind = service::KindOf(finding.code);
+    if (kind.scope != service::FindingScope::kNode) continue;
+    const bool is_note = kind.severity == service::FindingSeverity::kNote;
     json::object row{{"code", kind.name},
                      {"subject", JsonText(finding.subject)},
                      {"since", base::SecondsOf(finding.since)},
-                     {"critical", kind.severity == FindingSeverity::kCritical}};
+                     {"critical", kind.severity == service::FindingSeverity::kCritical}};
     row[is_note ? "note" : "warning"] = JsonText(finding.detail);
     (is_note ? notes : warnings).push_back(std::move(row));
   }
   return {{"warnings", std::move(warnings)}, {"notes", std::move(notes)}};
 }
 
-Findings ReadNodeFindings(const json::object& answer, std::uint32_t node) {
-  Findings findings;
+service::Findings ReadNodeFindings(const json::object& answer, std::uint32_t node) {
+  service::Findings findings;
   for (const json::value& value : ListIn(answer, "warnings")) {
     const json::object& row = value.as_object();
-    const FindingCode other = row.at("critical").as_bool() ? FindingCode::kOtherCritical : FindingCode::kOtherWarning;
-    findings.push_back(FindingOfRow(row, FindingCodeNamed(StringIn(row, "code")).value_or(other), "warning", node));
+    const service::FindingCode other =
+        row.at("critical").as_bool() ? service::FindingCode::kOtherCritical : service::FindingCode::kOtherWarning;
+    findings.push_back(
+        FindingOfRow(row, service::FindingCodeNamed(StringIn(row, "code")).value_or(other), "warning", node));
   }
   for (const json::value& value : ListIn(answer, "notes")) {
     const json::object& row = value.as_object();
-    if (const std::optional<FindingCode> code = FindingCodeNamed(StringIn(row, "code")))
+    if (const std::optional<service::FindingCode> code = service::FindingCodeNamed(StringIn(row, "code")))
       findings.push_back(FindingOfRow(row, *code, "note", node));
   }
   return findings;

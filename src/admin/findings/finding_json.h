@@ -5,8 +5,8 @@
 
 #include <boost/json/object.hpp>
 
-#include "admin/findings/finding.h"
 #include "admin/findings/finding_list.h"
+#include "service/finding.h"
 
 namespace admin {
 
@@ -16,8 +16,8 @@ void AddFindingsToStatus(const FindingList& list, std::uint32_t self, boost::jso
 void AddFindingsToClusterStatus(const FindingList& list, boost::json::object* status);
 
 // The findings whose scope is the node, as `node.health` answers. docs/format/cluster-words.md, "Commands for one node"
-boost::json::object NodeFindingsJson(const Findings& findings);
+boost::json::object NodeFindingsJson(const service::Findings& findings);
 // Reads such an answer of any release. A warning without a known code gets kOtherWarning or kOtherCritical.
-Findings ReadNodeFindings(const boost::json::object& answer, std::uint32_t node);
+service::Findings ReadNodeFindings(const boost::json::object& answer, std::uint32_t node);
 
 }  // namespace admin

@@ -9,13 +9,13 @@
 #include <utility>
 #include <vector>
 
-#include "admin/findings/finding.h"
 #include "base/clock.h"
+#include "service/finding.h"
 
 namespace admin {
 
 // Tells one finding from another, on any node and at any time.
-using FindingId = std::pair<FindingCode, std::string>;
+using FindingId = std::pair<service::FindingCode, std::string>;
 
 // The list does not depend on the order in which the nodes have answered.
 class FindingList {
@@ -26,19 +26,19 @@ class FindingList {
     std::set<std::uint32_t> nodes;  // It is empty without a cluster, and unless the scope is kNode.
   };
   struct Entry {
-    FindingCode code;
+    service::FindingCode code;
     std::string subject;
     base::WallTime since;  // The earliest of all nodes.
     std::vector<Detail> details;
   };
 
   FindingList() = default;
-  explicit FindingList(Findings findings);
+  explicit FindingList(service::Findings findings);
 
   // Returns the most severe first.
   const std::vector<Entry>& entries() const { return entries_; }
   // Returns how many subjects have a finding with this code.
-  std::size_t Count(FindingCode code) const;
+  std::size_t Count(service::FindingCode code) const;
 
  private:
   std::vector<Entry> entries_;
@@ -50,7 +50,7 @@ std::string TextWithNodes(const FindingList::Detail& detail);
 class FindingDates {
  public:
   // Gives each finding that has no `since` the time of the first call that had it, and forgets those that have ended.
-  void Stamp(Findings* findings, base::WallTime now);
+  void Stamp(service::Findings* findings, base::WallTime now);
 
  private:
   std::map<FindingId, base::WallTime> since_;

@@ -19,14 +19,14 @@ base::WallTime FindingTime(int second) {
   return base::WallTime(std::chrono::seconds(1'800'000'000 + second));
 }
 
-Findings FindingsOfThreeNodes() {
-  return {{FindingCode::kDnsListsMissing, "", "no list", FindingTime(0), 1},
-          {FindingCode::kNextHopFailing, "relay", "3 wait", FindingTime(30), 3},
-          {FindingCode::kNextHopFailing, "relay", "1 waits", FindingTime(20), 2},
-          {FindingCode::kNextHopFailing, "relay", "1 waits", FindingTime(40), 1},
-          {FindingCode::kNextHopFailing, "other", "9 wait", FindingTime(50), 2},
-          {FindingCode::kVolumeFull, "", "full", FindingTime(60), 3},
-          {FindingCode::kPartitionsLeaderless, "", "no leader", FindingTime(70), 1}};
+service::Findings FindingsOfThreeNodes() {
+  return {{service::FindingCode::kDnsListsMissing, "", "no list", FindingTime(0), 1},
+          {service::FindingCode::kNextHopFailing, "relay", "3 wait", FindingTime(30), 3},
+          {service::FindingCode::kNextHopFailing, "relay", "1 waits", FindingTime(20), 2},
+          {service::FindingCode::kNextHopFailing, "relay", "1 waits", FindingTime(40), 1},
+          {service::FindingCode::kNextHopFailing, "other", "9 wait", FindingTime(50), 2},
+          {service::FindingCode::kVolumeFull, "", "full", FindingTime(60), 3},
+          {service::FindingCode::kPartitionsLeaderless, "", "no leader", FindingTime(70), 1}};
 }
 
 TEST(FindingList, MergesByCodeAndSubjectAndKeepsEachWording) {
@@ -46,7 +46,7 @@ TEST(FindingList, MergesByCodeAndSubjectAndKeepsEachWording) {
 }
 
 TEST(FindingList, IsTheSameAtEachNodeWhoeverAnswersFirst) {
-  Findings findings = FindingsOfThreeNodes();
+  service::Findings findings = FindingsOfThreeNodes();
   boost::json::object at_first;
   AddFindingsToStatus(FindingList(findings), 1, &at_first);
   std::ranges::reverse(findings);
@@ -67,16 +67,16 @@ TEST(FindingList, StatusGivesItsKeyOnlyToWhatTheAskedNodeHas) {
 }
 
 TEST(FindingList, NodesTellEachOtherWhatOnlyTheyKnow) {
-  const Findings own{{FindingCode::kBackupMissing, "", "of the site", FindingTime(1)},
-                     {FindingCode::kClientsMasked, "", "a note", FindingTime(2)},
-                     {FindingCode::kNextHopFailing, "relay", "waits", FindingTime(3)}};
+  const service::Findings own{{service::FindingCode::kBackupMissing, "", "of the site", FindingTime(1)},
+                              {service::FindingCode::kClientsMasked, "", "a note", FindingTime(2)},
+                              {service::FindingCode::kNextHopFailing, "relay", "waits", FindingTime(3)}};
   const boost::json::object answer = NodeFindingsJson(own);
   // An older node reads these two members.
   EXPECT_EQ(answer.at("warnings").at(0).at("warning"), "waits");
   EXPECT_FALSE(answer.at("warnings").at(0).at("critical").as_bool());
-  const Findings read = ReadNodeFindings(answer, 2);
+  const service::Findings read = ReadNodeFindings(answer, 2);
   ASSERT_EQ(read.size(), 2u);
-  EXPECT_EQ(read.front().code, FindingCode::kNextHopFailing);
+  EXPECT_EQ(read.front().code, service::FindingCode::kNextHopFailing);
   EXPECT_EQ(read.front().subject, "relay");
   EXPECT_TRUE(read.front().since == FindingTime(3));
   EXPECT_EQ(read.front().node, 2u);
@@ -86,17 +86,17 @@ TEST(FindingList, NodesTellEachOtherWhatOnlyTheyKnow) {
 TEST(FindingList, KeepsTheWarningsOfOtherReleases) {
   const boost::json::value answer = boost::json::parse(R"({"warnings": [{"warning": "old", "critical": true},
       {"warning": "new", "critical": false, "code": "not_yet_known"}]})");
-  const Findings read = ReadNodeFindings(answer.as_object(), 2);
+  const service::Findings read = ReadNodeFindings(answer.as_object(), 2);
   ASSERT_EQ(read.size(), 2u);
-  EXPECT_EQ(read.front().code, FindingCode::kOtherCritical);
-  EXPECT_EQ(read.back().code, FindingCode::kOtherWarning);
+  EXPECT_EQ(read.front().code, service::FindingCode::kOtherCritical);
+  EXPECT_EQ(read.back().code, service::FindingCode::kOtherWarning);
   EXPECT_EQ(read.back().detail, "new");
 }
 
 TEST(FindingDates, KeepTheBeginningUntilTheFindingEnds) {
   FindingDates dates;
   const auto since = [&dates](const std::string& subject, int now) {
-    Findings findings{{FindingCode::kNextHopFailing, subject, std::to_string(now)}};
+    service::Findings findings{{service::FindingCode::kNextHopFailing, subject, std::to_string(now)}};
     dates.Stamp(&findings, FindingTime(now));
     return std::chrono::floor<std::chrono::seconds>(findings.front().since - FindingTime(0)).count();
   };

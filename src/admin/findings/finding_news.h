@@ -31,7 +31,8 @@ struct MailedFindings {
   friend auto Fields(base::Of<MailedFindings> auto& v) { return std::tie(v.open); }
 };
 
-// A beginning or an end is news once it has held in kRounds rounds in a row, so a start or a failover is none.
+// A beginning or an end is news once it has held in kRounds rounds in a row, so a start or a failover is none. The
+// beginning of a finding with FindingMail::kAtOnce is news in its first round.
 class FindingNews {
  public:
   static constexpr int kRounds = 5;
@@ -39,15 +40,15 @@ class FindingNews {
   struct Round {
     std::vector<FindingList::Entry> begun;
     std::vector<FindingId> ended;
-    MailedFindings mailed;  // The record to store after the mail. It can change without one.
+    MailedFindings mailed;  // The record to store after the mail.
 
     bool has_mail() const { return !begun.empty() || !ended.empty(); }
-    // These two need has_mail().
+    // Subject() and Text() may be called only if has_mail() is true.
     std::string Subject(std::string_view host) const;
     std::string Text() const;
   };
 
-  // Takes the list of one round. It returns the same news again until `mailed` has them. Unless all nodes have
+  // Takes the list of one round, and returns the same news again until `mailed` has them. Unless all nodes have
   // answered, a node's finding that is missing from the list has not ended.
   Round Advance(const FindingList& list, bool has_all_nodes, const MailedFindings& mailed);
 

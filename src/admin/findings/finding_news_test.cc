@@ -17,7 +17,7 @@ class FindingNewsTest : public testing::Test {
   static constexpr int kRounds = FindingNews::kRounds;
 
   // Returns the subjects of the mails of so many rounds.
-  std::vector<std::string> Play(int rounds, const Findings& findings, bool has_all_nodes = true) {
+  std::vector<std::string> Play(int rounds, const service::Findings& findings, bool has_all_nodes = true) {
     std::vector<std::string> subjects;
     for (int i = 0; i < rounds; ++i) {
       FindingNews::Round round = news_.Advance(FindingList(findings), has_all_nodes, mailed_);
@@ -30,7 +30,8 @@ class FindingNewsTest : public testing::Test {
     return subjects;
   }
 
-  const Findings hop_fails_{{.code = FindingCode::kNextHopFailing, .subject = "relay", .detail = "a\r\nb", .node = 2}};
+  const service::Findings hop_fails_{
+      {.code = service::FindingCode::kNextHopFailing, .subject = "relay", .detail = "a\r\nb", .node = 2}};
   FindingNews news_;
   MailedFindings mailed_;
   std::string text_;
@@ -50,21 +51,22 @@ TEST_F(FindingNewsTest, ABriefOrMinorFindingIsNoNews) {
     EXPECT_THAT(Play(kRounds - 1, hop_fails_), testing::IsEmpty());
     EXPECT_THAT(Play(1, {}), testing::IsEmpty());
   }
-  EXPECT_THAT(Play(20, {{.code = FindingCode::kBackupMissing}}), testing::IsEmpty());
+  EXPECT_THAT(Play(20, {{.code = service::FindingCode::kBackupMissing}}), testing::IsEmpty());
 }
 
 TEST_F(FindingNewsTest, AnotherCoordinatorOrAnotherNodeRepeatsNothing) {
   Play(kRounds, hop_fails_);
   news_ = FindingNews();
-  EXPECT_THAT(Play(20, {{.code = FindingCode::kNextHopFailing, .subject = "relay", .detail = "else", .node = 3}}),
-              testing::IsEmpty());
+  EXPECT_THAT(
+      Play(20, {{.code = service::FindingCode::kNextHopFailing, .subject = "relay", .detail = "else", .node = 3}}),
+      testing::IsEmpty());
 }
 
 TEST_F(FindingNewsTest, WhatCannotBeSeenHasNotEnded) {
   Play(kRounds, hop_fails_);
   mailed_.open.emplace_back("of_a_newer_release", "");
   EXPECT_THAT(Play(20, {}, false), testing::IsEmpty());
-  EXPECT_THAT(Play(20, {{.code = FindingCode::kChecksLate}}), testing::IsEmpty());
+  EXPECT_THAT(Play(20, {{.code = service::FindingCode::kChecksLate}}), testing::IsEmpty());
   EXPECT_THAT(Play(20, {}), testing::SizeIs(1));
   EXPECT_THAT(mailed_.open, testing::ElementsAre(testing::Pair("of_a_newer_release", "")));
 }
@@ -74,14 +76,18 @@ TEST_F(FindingNewsTest, NewsStayUntilTheyAreRecorded) {
   for (int i = 0; i < 3; ++i) EXPECT_TRUE(news_.Advance(FindingList(hop_fails_), true, mailed_).has_mail());
 }
 
-TEST_F(FindingNewsTest, AFullVolumeIsMailedOnlyAtItsEnd) {
-  EXPECT_THAT(Play(20, {{.code = FindingCode::kVolumeFull}}), testing::IsEmpty());
-  EXPECT_THAT(Play(20, {}), testing::ElementsAre("Posthorn at mx: volume_full resolved"));
+TEST_F(FindingNewsTest, LowSpaceIsMailedInItsFirstRoundAndNotAgainIfItWavers) {
+  const service::Findings low{{.code = service::FindingCode::kVolumeSpaceLow}};
+  EXPECT_THAT(Play(1, low), testing::ElementsAre("Posthorn at mx: volume_space_low found"));
+  EXPECT_THAT(Play(kRounds - 1, {}), testing::IsEmpty());
+  EXPECT_THAT(Play(20, low), testing::IsEmpty());
+  EXPECT_THAT(Play(kRounds, {}), testing::ElementsAre("Posthorn at mx: volume_space_low resolved"));
 }
 
 TEST_F(FindingNewsTest, ManyFindingsShareAMailAndTheRecordHasALimit) {
-  Findings many;
-  for (int i = 0; i < 60; ++i) many.push_back({.code = FindingCode::kTokenExpires, .subject = std::to_string(i)});
+  service::Findings many;
+  for (int i = 0; i < 60; ++i)
+    many.push_back({.code = service::FindingCode::kTokenExpires, .subject = std::to_string(i)});
   EXPECT_THAT(Play(20, many), testing::ElementsAre("Posthorn at mx: token_expires and 49 more found"));
 }
 

@@ -21,7 +21,7 @@ void OwnFindings::AddCheck(Check check) {
   checks_.push_back({.find = std::move(check)});
 }
 
-async::Task<Findings> OwnFindings::Find(Patience patience) {
+async::Task<service::Findings> OwnFindings::Find(Patience patience) {
   if (tasks_.stopping()) co_return Gather();
   if (asked_ == 0 || clock_->SteadyNow() - asked_at_ >= patience.age_max) StartChecks();
   const std::uint64_t question = asked_;
@@ -45,7 +45,7 @@ void OwnFindings::StartChecks() {
 async::Task<void> OwnFindings::Run(StoredCheck* check) {
   while (check->answered < asked_) {
     const std::uint64_t question = asked_;
-    base::Result<Findings> found = co_await async::WithDeadline(check->find(), check_time_max_);
+    base::Result<service::Findings> found = co_await async::WithDeadline(check->find(), check_time_max_);
     check->is_late = !found;
     if (found) check->found = *std::move(found);
     check->answered = question;
@@ -59,13 +59,14 @@ async::Task<void> OwnFindings::AwaitAnswers(std::uint64_t question) {
   while (std::ranges::any_of(checks_, is_open)) co_await answered_.Wait();
 }
 
-Findings OwnFindings::Gather() {
-  Findings findings;
+service::Findings OwnFindings::Gather() {
+  service::Findings findings;
   for (const Source& source : sources_) std::ranges::move(source(), std::back_inserter(findings));
   for (const StoredCheck& check : checks_) std::ranges::copy(check.found, std::back_inserter(findings));
   if (std::ranges::any_of(checks_, &StoredCheck::is_late)) {
-    AddFinding(FindingCode::kChecksLate,
-               "some things could not be checked in time; a disk, a directory or another node is slow", &findings);
+    service::AddFinding(service::FindingCode::kChecksLate,
+                        "some things could not be checked in time; a disk, a directory or another node is slow",
+                        &findings);
   }
   dates_.Stamp(&findings, clock_->WallNow());
   return findings;

@@ -7,12 +7,12 @@
 #include <functional>
 #include <vector>
 
-#include "admin/findings/finding.h"
 #include "admin/findings/finding_list.h"
 #include "async/asio.h"
 #include "async/notifier.h"
 #include "async/task_group.h"
 #include "base/clock.h"
+#include "service/finding.h"
 
 namespace admin {
 
@@ -23,8 +23,8 @@ namespace admin {
 // Thread: the node's shard. Borrows the clock. Await Stop() before the services of the checks stop.
 class OwnFindings {
  public:
-  using Source = std::function<Findings()>;
-  using Check = std::function<async::Task<Findings>()>;
+  using Source = std::function<service::Findings()>;
+  using Check = std::function<async::Task<service::Findings>()>;
 
   struct Patience {
     std::chrono::milliseconds age_max;   // The checks run again unless they were started so recently.
@@ -36,6 +36,8 @@ class OwnFindings {
   static constexpr Patience kBrief{std::chrono::milliseconds(0), std::chrono::milliseconds(300)};
   // For the questions of other nodes, of which there may be many.
   static constexpr Patience kRecent{std::chrono::milliseconds(5000), kBrief.wait_max};
+  // For the rounds of other nodes. This node's own rounds run the checks, so these do only if its rounds have stalled.
+  static constexpr Patience kOfLastRound{std::chrono::minutes(10), kBrief.wait_max};
 
   // A check that takes longer than `check_time_max` keeps its previous findings, and adds kChecksLate.
   OwnFindings(const async::Executor& executor, const base::Clock* clock,
@@ -45,13 +47,13 @@ class OwnFindings {
   void AddCheck(Check check);
 
   // Returns the findings with their `since`. The sources are read after the wait for the checks.
-  async::Task<Findings> Find(Patience patience);
+  async::Task<service::Findings> Find(Patience patience);
   async::Task<void> Stop() { return tasks_.Stop(); }
 
  private:
   struct StoredCheck {
     Check find;
-    Findings found{};
+    service::Findings found{};
     std::uint64_t answered = 0;  // The value of `asked_` when its last finished run began.
     bool is_running = false;
     bool is_late = false;
@@ -60,7 +62,7 @@ class OwnFindings {
   void StartChecks();
   async::Task<void> Run(StoredCheck* check);
   async::Task<void> AwaitAnswers(std::uint64_t question);
-  Findings Gather();
+  service::Findings Gather();
 
   const base::Clock* clock_;
   std::chrono::milliseconds check_time_max_;

@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "admin/cluster/cluster_health.h"
 #include "async/testing.h"
 
 namespace admin {
@@ -18,22 +19,23 @@ class OwnFindingsTest : public testing::Test {
   static constexpr OwnFindings::Patience kImpatient{std::chrono::milliseconds(0), std::chrono::milliseconds(1)};
 
   OwnFindingsTest() {
-    own_.AddSource([] { return Findings{{FindingCode::kOverload, "", "from memory"}}; });
+    own_.AddSource([] { return service::Findings{{service::FindingCode::kOverload, "", "from memory"}}; });
     own_.AddCheck([this] { return CountRuns(); });
   }
   ~OwnFindingsTest() override { async::RunTask(context_, own_.Stop()); }
 
-  async::Task<Findings> CountRuns() {
+  async::Task<service::Findings> CountRuns() {
     const std::string run = "run " + std::to_string(++runs_);
     while (hangs_) co_await released_.Wait();
-    Findings findings;
-    AddFinding(FindingCode::kDirectoryFailing, run, &findings);
+    service::Findings findings;
+    service::AddFinding(service::FindingCode::kDirectoryFailing, run, &findings);
     co_return findings;
   }
 
   std::vector<std::string> Details(OwnFindings::Patience patience) {
     std::vector<std::string> details;
-    for (const Finding& finding : async::RunTask(context_, own_.Find(patience))) details.push_back(finding.detail);
+    for (const service::Finding& finding : async::RunTask(context_, own_.Find(patience)))
+      details.push_back(finding.detail);
     return details;
   }
 
@@ -52,6 +54,20 @@ TEST_F(OwnFindingsTest, RunsTheChecksAgainUnlessTheyAreRecentEnough) {
   EXPECT_THAT(Details(kUntilDone), testing::Contains("run 2"));
   clock_.Advance(std::chrono::seconds(5));
   EXPECT_THAT(Details(recent), testing::Contains("run 3"));
+}
+
+TEST_F(OwnFindingsTest, TheRoundsOfOtherNodesRunNoChecks) {
+  const ClusterHealth health{.own = &own_};
+  CommandTable table;
+  health.AddTo(&table);
+  boost::json::object of_round;
+  of_round["without_space"] = true;
+  Details(kUntilDone);
+  for (int node = 2; node <= 5; ++node) {
+    clock_.Advance(std::chrono::seconds(12));
+    ASSERT_TRUE(async::RunTask(context_, table.Run("node.health", of_round, Caller())).has_value());
+  }
+  EXPECT_EQ(runs_, 1);
 }
 
 TEST_F(OwnFindingsTest, ACheckThatHangsKeepsItsFindingsAndIsReported) {

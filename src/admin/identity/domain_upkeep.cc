@@ -14,7 +14,6 @@
 #include "accounts/domains.h"
 #include "accounts/identity/move.h"
 #include "admin/control/json_values.h"
-#include "async/deadline.h"
 #include "base/log.h"
 #include "console/day_rows.h"
 #include "console/reports.h"
@@ -71,11 +70,7 @@ Task<Result<>> RecordConfigured(const AccountParts* parts) {
 }  // namespace
 
 DomainUpkeep::DomainUpkeep(World world)
-    : world_(std::move(world)),
-      site_(world_.parts->site),
-      configured_(*world_.parts->configured_domains),
-      begun_(site_->mail->home()),
-      tasks_(site_->mail->home(), "domains") {}
+    : world_(std::move(world)), site_(world_.parts->site), configured_(*world_.parts->configured_domains) {}
 
 void DomainUpkeep::AddTo(CommandTable* table) {
   table_ = table;
@@ -83,17 +78,30 @@ void DomainUpkeep::AddTo(CommandTable* table) {
   table->Add<op::DomainRenameShow>(&DomainUpkeep::ShowRename, this);
 }
 
-void DomainUpkeep::Start() {
-  comparison_due_ = site_->clock->SteadyNow() + kConfigurationComparedAfter;
-  tasks_.Spawn(FollowRenames());
-  tasks_.Spawn(FollowConfiguration());
+service::Job DomainUpkeep::RenamesJob() {
+  return {.name = "renames",
+          .where = service::Where::kCoordinator,
+          .first_after = kRenameRetriedEvery,
+          .retry_max = kRenameRetriedEvery,
+          .trigger = &begun_,
+          .watches = [this] { return site_->mail->site_table().revision(); },
+          .on_deposed = [this] { troubles_.clear(); },
+          .run = [this] { return ContinueRenames(); }};
+}
+
+service::Job DomainUpkeep::ConfigurationJob() {
+  return {.name = "domains that have left the configuration",
+          .where = service::Where::kCoordinator,
+          .first_after = kConfigurationComparedAfter,
+          .trigger = &reloaded_,
+          .run = [this] { return FollowConfiguration(); }};
 }
 
 void DomainUpkeep::SetConfigured(const std::vector<std::string>& domains) {
   if (domains == configured_) return;
   dropped_.insert(configured_.begin(), configured_.end());
   configured_ = domains;
-  comparison_due_ = site_->clock->SteadyNow();
+  reloaded_.Wake();
 }
 
 std::vector<std::string> DomainUpkeep::Warnings() const {
@@ -120,7 +128,7 @@ Answer DomainUpkeep::Rename(op::DomainRename request) {
   if (site_->addresses()->TargetOf(to) != from) CO_RETURN_IF_ERROR(co_await ForgetDomainStatistics(world_.parts, to));
   CO_RETURN_IF_ERROR(co_await accounts::BeginDomainRename(site_, from, {.to = to, .accounts = plan.accounts}));
   held.reset();
-  begun_.NotifyAll();
+  begun_.Wake();
   co_return co_await Progress(from);
 }
 
@@ -156,41 +164,41 @@ Answer DomainUpkeep::AddRemainingSteps(json::object answer) {
   co_return answer;
 }
 
-Task<void> DomainUpkeep::FollowRenames() {
+// A rename that has stalled is no error of the job, because it has a finding of its own.
+Task<Result<service::NextRun>> DomainUpkeep::ContinueRenames() {
   const store::SiteTable& table = site_->mail->site_table();
-  for (;;) {
-    co_await begun_.WaitFor(kRenameRetriedEvery);
-    if (!world_.may_work()) continue;
-    if (table.MayHave(accounts::AccountMove::kName)) {
-      const auto from_leaders = site_->mail->ReadFromLeaders();
-      const async::TaskLock::Held held = co_await site_->changes->Take();
-      base::Ignore(co_await accounts::ResumeMoves(site_));  // The next round tries again.
-    }
-    const auto renames = co_await accounts::ListAllRows<accounts::DomainRename>(site_->mail);
-    if (!renames) continue;
-    for (const auto& [from, rename] : *renames) {
-      continued_ = from;
-      const Result<> done = co_await accounts::ContinueDomainRename(site_, from);
-      continued_.clear();
-      if (done) {
-        troubles_.erase(from);
-      } else if (std::exchange(troubles_[from], done.error().message()) != done.error().message()) {
-        base::LogWarning("domain_rename_stalled", {{"domain", from}, {"error", done.error().message()}});
-      }
+  const bool has_moves = table.MayHave(accounts::AccountMove::kName);
+  if (!has_moves && !table.MayHave(accounts::DomainRename::kName)) co_return service::NextRun::WhenWoken();
+  if (!world_.may_write()) co_return service::NextRun::After(kRenameRetriedEvery);
+  Result<> moved;
+  if (has_moves) {
+    const auto from_leaders = site_->mail->ReadFromLeaders();
+    const async::TaskLock::Held held = co_await site_->changes->Take();
+    moved = co_await accounts::ResumeMoves(site_);
+  }
+  ASSIGN_OR_CO_RETURN(const auto renames, co_await accounts::ListAllRows<accounts::DomainRename>(site_->mail));
+  for (const auto& [from, rename] : renames) {
+    continued_ = from;
+    const Result<> done = co_await accounts::ContinueDomainRename(site_, from);
+    continued_.clear();
+    if (done) {
+      troubles_.erase(from);
+    } else if (std::exchange(troubles_[from], done.error().message()) != done.error().message()) {
+      base::LogWarning("domain_rename_stalled", {{"domain", from}, {"error", done.error().message()}});
     }
   }
+  CO_RETURN_IF_ERROR(moved);
+  co_return service::NextRun::After(kRenameRetriedEvery);
 }
 
-Task<void> DomainUpkeep::FollowConfiguration() {
-  for (;;) {
-    co_await async::Sleep(std::chrono::seconds(1));
-    if (!comparison_due_ || site_->clock->SteadyNow() < *comparison_due_ || !world_.may_work()) continue;
-    comparison_due_.reset();
-    std::set<std::string> dropped = std::exchange(dropped_, {});
-    if (co_await EndUnconfigured(dropped)) continue;
-    dropped_.merge(dropped);
-    if (!comparison_due_) comparison_due_ = site_->clock->SteadyNow() + kConfigurationComparedAfter;
-  }
+Task<Result<service::NextRun>> DomainUpkeep::FollowConfiguration() {
+  // The job does not watch `may_write`, because a join would then wake it before the shared configuration has come.
+  if (!world_.may_write()) co_return service::NextRun::After(std::chrono::seconds(1));
+  std::set<std::string> dropped = std::exchange(dropped_, {});
+  const Result<> ended = co_await EndUnconfigured(dropped);
+  if (!ended) dropped_.merge(dropped);
+  CO_RETURN_IF_ERROR(ended);
+  co_return service::NextRun::WhenWoken();
 }
 
 // `names` are candidates beside those that have a row, or that a role or a token names.

@@ -5,33 +5,31 @@
 
 #include <functional>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "admin/accounts/parts.h"
 #include "admin/operations/identity.h"
-#include "async/notifier.h"
-#include "async/task_group.h"
+#include "service/service.h"
 
 namespace admin {
 
-// Thread: the node's shard. Borrows the parts. Stop() is awaited before destruction.
+// Thread: the node's shard. Borrows the parts.
 class DomainUpkeep {
  public:
   struct World {
     const AccountParts* parts = nullptr;
-    // Whether this node is the coordinator, and may write without losing its chance to join a cluster.
-    std::function<bool()> may_work;
+    // Whether this node may write without losing its chance to join a cluster.
+    std::function<bool()> may_write;
     // The keys of the configuration whose values name the domain.
     std::function<std::vector<std::string>(const std::string& domain)> keys_naming;
   };
   explicit DomainUpkeep(World world);
 
   void AddTo(CommandTable* table);
-  void Start();
-  async::Task<void> Stop() { return tasks_.Stop(); }
+  service::Job RenamesJob();
+  service::Job ConfigurationJob();
 
   // After a reload, with mail.domains.
   void SetConfigured(const std::vector<std::string>& domains);
@@ -45,8 +43,8 @@ class DomainUpkeep {
   Answer Progress(std::string from);
   Answer AddRemainingSteps(boost::json::object answer);
 
-  async::Task<void> FollowRenames();
-  async::Task<void> FollowConfiguration();
+  async::Task<base::Result<service::NextRun>> ContinueRenames();
+  async::Task<base::Result<service::NextRun>> FollowConfiguration();
   async::Task<base::Result<>> EndUnconfigured(std::set<std::string> names);
 
   const World world_;
@@ -56,9 +54,8 @@ class DomainUpkeep {
   std::string continued_;                        // The old name of the rename that this node is working on.
   std::vector<std::string> configured_;
   std::set<std::string> dropped_;  // Were configured before a reload, and may have no row yet.
-  std::optional<base::SteadyTime> comparison_due_;
-  async::Notifier begun_;
-  async::TaskGroup tasks_;
+  service::Trigger begun_;
+  service::Trigger reloaded_;
 };
 
 // Removes what the site has counted and collected under this name, which is about to belong to another domain.

@@ -25,9 +25,11 @@ inline constexpr Shape kBackupJob{"BackupJob", {{kText, {"id", "started", "start
     {Optional(kBackupProgress), {"progress"}}, {kTexts, {"messages"}, "Its last warnings and errors"},
     {Optional(kBackupRestored), {"restored"}}}};
 inline constexpr Shape kBackupProblem{"BackupProblem", {
-    {OneOf("no_backup|run_failed|run_overdue|drill_failed|drill_overdue|verify_failed|paused|wrong_node|damaged"), {"problem"}},
+    {OneOf("no_backup|run_failed|run_overdue|drill_failed|drill_overdue|verify_failed|paused|wrong_node|damaged|"
+           "target_lost"), {"problem"}},
     {kText, {"text"}}, {kBool, {"is_warning"}, "Otherwise it is a note"}}};
 inline constexpr Shape kBackupState{"BackupState", {{kText, {"target", "schedule", "drill_schedule"}, "Empty: none"},
+    {Optional(kText), {"time_zone"}, "Of both schedules; absent: UTC"},
     {kBool, {"is_encrypted", "is_paused"}}, {Optional(kInteger), {"node"}, "Which has the folder, in a cluster"},
     {Optional(kText), {"last_backup", "last_drill"}, "When the last success ended"},
     {Optional(kText), {"next_backup", "next_drill"}, "It may be in the past"}, {Optional(kBackupJob), {"job"}},

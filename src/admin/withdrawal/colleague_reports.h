@@ -17,14 +17,15 @@
 #include "campaign/sender_reports.h"
 #include "filter/training/kept_excerpt.h"
 #include "history/event.h"
+#include "service/service.h"
 
 namespace admin {
 
 // Who has sent a message and who has got it is taken from the history, never from the bytes that a reporter hands in.
 // Counted reports are durable. Those that still wait here are lost in a crash, like the training that they cause.
 //
-// Thread: the node's shard, on the node that trains the filter. Start(); Stop() before the store's.
-class ColleagueReports {
+// Thread: the node's shard, on the node that trains the filter.
+class ColleagueReports final : public service::Service {
  public:
   struct World {
     async::Executor executor;
@@ -37,8 +38,8 @@ class ColleagueReports {
   };
   explicit ColleagueReports(World world);
 
-  void Start() { tasks_.Spawn(Run()); }
-  async::Task<void> Stop() { return tasks_.Stop(); }
+  void Start() override { tasks_.Spawn(Run()); }
+  async::Task<void> Stop() override { return tasks_.Stop(); }
 
   // The filter has learned this label. Without an account it is an administrator's. Returns at once.
   void SeeLabel(std::string_view stored, bool is_spam, const std::string& account);

@@ -29,12 +29,16 @@ constexpr std::size_t kAccountsWithdrawnAtOnce = 8;  // They share the flushes o
 
 }  // namespace
 
-WithdrawalWorker::WithdrawalWorker(World world)
-    : world_(std::move(world)), woken_(world_.executor), tasks_(world_.executor, "withdrawals") {}
-
-void WithdrawalWorker::Wake() {
-  is_woken_ = true;
-  woken_.NotifyAll();
+std::vector<service::Job> WithdrawalWorker::Jobs() {
+  return {
+      {.name = "withdrawals",
+       .where = service::Where::kCoordinator,
+       .first_after = seconds(1),
+       .retry_max = kWithdrawalRound / 4,
+       .trigger = &changed_,
+       .watches = [this]() -> std::uint64_t { return site()->mail->site_table().MayHave(Withdrawal::kName) ? 1 : 0; },
+       .on_deposed = [this] { progress_.clear(); },
+       .run = [this] { return WorkOnAll(); }}};
 }
 
 WithdrawalWorker::Progress WithdrawalWorker::ProgressOf(const std::string& id) const {
@@ -47,34 +51,19 @@ std::optional<base::WallTime> WithdrawalWorker::ExpiryOf(const Withdrawal& row) 
   return row.changed + world_.keep_copies();
 }
 
-Task<void> WithdrawalWorker::Run() {
-  base::SteadyTime round_due{};
-  base::SteadyTime holds_due{};
-  for (seconds retry_after{1};;) {
-    if (!is_woken_) co_await woken_.WaitFor(seconds(1));
-    const bool is_woken = std::exchange(is_woken_, false);
-    const base::SteadyTime now = site()->clock->SteadyNow();
-    if (!world_.is_coordinator() || !site()->mail->site_table().MayHave(Withdrawal::kName)) {
-      round_due = {};
-      retry_after = seconds(1);
-      progress_.clear();
-    } else if (is_woken || now >= round_due) {
-      const bool looks_at_holds = now >= holds_due;
-      if (looks_at_holds) holds_due = now + kBetweenLooksAtHolds;
-      const bool is_done = co_await WorkOnAll(looks_at_holds);
-      round_due = site()->clock->SteadyNow() + (is_done ? kWithdrawalRound : retry_after);
-      retry_after = is_done ? seconds(1) : std::min(2 * retry_after, kWithdrawalRound / 4);
-    }
+Task<Result<service::NextRun>> WithdrawalWorker::WorkOnAll() {
+  if (!site()->mail->site_table().MayHave(Withdrawal::kName)) {
+    progress_.clear();
+    co_return service::NextRun::After(kWithdrawalRound);
   }
-}
-
-Task<bool> WithdrawalWorker::WorkOnAll(bool looks_at_holds) {
+  const base::SteadyTime now = site()->clock->SteadyNow();
+  const bool looks_at_holds = now >= holds_due_;
+  if (looks_at_holds) holds_due_ = now + kBetweenLooksAtHolds;
   // A replica that is behind would show an account without its latest copies, or without its hidden folders.
   const auto from_leaders = site()->mail->ReadFromLeaders();
-  auto rows = co_await accounts::ListRows<Withdrawal>(site()->mail, {.limit = store::kSiteRowsMax});
-  if (!rows) co_return false;
-  bool is_done = true;
-  for (auto& [id, row] : *rows) {
+  ASSIGN_OR_CO_RETURN(auto rows, co_await accounts::ListRows<Withdrawal>(site()->mail, {.limit = store::kSiteRowsMax}));
+  Result<> all_done;
+  for (auto& [id, row] : rows) {
     WithdrawnInQueue queue(site(), id, row.mail_ids);
     Job job{.id = id, .row = std::move(row), .queue = std::move(queue)};
     const Result<> done = co_await WorkOn(&job, looks_at_holds);
@@ -82,13 +71,14 @@ Task<bool> WithdrawalWorker::WorkOnAll(bool looks_at_holds) {
       progress_.erase(id);
       continue;
     }
-    is_done = false;
+    all_done = done;
     if (std::exchange(progress_[id].trouble, done.error().message()) == done.error().message()) continue;
     base::LogWarning("withdrawal_delayed", {{"withdrawal", id},
                                             {"error", done.error().message()},
                                             {"do", "remove the cause; it is retried automatically"}});
   }
-  co_return is_done;
+  CO_RETURN_IF_ERROR(all_done);
+  co_return service::NextRun::After(kWithdrawalRound);
 }
 
 Task<Result<>> WithdrawalWorker::WorkOn(Job* job, bool looks_at_holds) {

@@ -9,14 +9,14 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "admin/withdrawal/traced_messages.h"
 #include "admin/withdrawal/withdrawn_in_queue.h"
-#include "async/notifier.h"
-#include "async/task_group.h"
 #include "campaign/withdrawal.h"
 #include "campaign/withdrawn_copies.h"
+#include "service/service.h"
 
 namespace scheduling {
 struct World;
@@ -27,11 +27,10 @@ namespace admin {
 // A command only stores the state that is wanted. The coordinator works until that is reached, and after a crash or a
 // failover begins again, which every step allows.
 //
-// Thread: the node's shard. Start(); Stop() before the store's.
-class WithdrawalWorker {
+// Thread: the node's shard.
+class WithdrawalWorker final : public service::Service {
  public:
   struct World {
-    async::Executor executor;
     const WithdrawalParts* parts = nullptr;
     const scheduling::World* scheduling = nullptr;
     std::function<bool()> is_coordinator;
@@ -46,13 +45,12 @@ class WithdrawalWorker {
     std::string trouble{};
   };
 
-  explicit WithdrawalWorker(World world);
+  explicit WithdrawalWorker(World world) : world_(std::move(world)) {}
 
-  void Start() { tasks_.Spawn(Run()); }
-  async::Task<void> Stop() { return tasks_.Stop(); }
+  std::vector<service::Job> Jobs() override;
 
   // A row has changed.
-  void Wake();
+  void Wake() { changed_.Wake(); }
   Progress ProgressOf(const std::string& id) const;
   // Nothing: never.
   std::optional<base::WallTime> ExpiryOf(const campaign::Withdrawal& row) const;
@@ -70,9 +68,8 @@ class WithdrawalWorker {
   };
   using Step = async::Task<base::Result<std::uint64_t>> (WithdrawalWorker::*)(const Job*, store::AccountId) const;
 
-  async::Task<void> Run();
-  // False: something has failed.
-  async::Task<bool> WorkOnAll(bool looks_at_holds);
+  // A withdrawal that fails does not keep the others waiting.
+  async::Task<base::Result<service::NextRun>> WorkOnAll();
   async::Task<base::Result<>> WorkOn(Job* job, bool looks_at_holds);
   async::Task<base::Result<>> Withdraw(Job* job);
   async::Task<base::Result<bool>> Plan(Job* job) const;
@@ -96,9 +93,8 @@ class WithdrawalWorker {
 
   World world_;
   std::map<std::string, Progress> progress_;
-  bool is_woken_ = false;
-  async::Notifier woken_;
-  async::TaskGroup tasks_;
+  base::SteadyTime holds_due_{};
+  service::Trigger changed_;
 };
 
 }  // namespace admin

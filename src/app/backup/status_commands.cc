@@ -45,9 +45,9 @@ std::string BackupTargetLine(const json::object& state) {
 
 std::string BackupScheduleLine(const json::object& state, std::string_view schedule, std::string_view next) {
   if (TextOf(state, schedule).empty()) return "not scheduled";
-  return fmt::format("{} (schedule: {} UTC)",
+  return fmt::format("{} (schedule: {} {})",
                      BackupTimeOr(state, next, FlagOf(state, "is_paused") ? "paused" : "not yet"),
-                     TextOf(state, schedule));
+                     TextOf(state, schedule), state.contains("time_zone") ? TextOf(state, "time_zone") : "UTC");
 }
 
 std::string RunningJobLine(const json::object& job) {

@@ -4,7 +4,6 @@
 #include <iterator>
 #include <span>
 
-#include "async/deadline.h"
 #include "async/turn.h"
 #include "base/checked_clock.h"
 #include "base/log.h"
@@ -22,6 +21,7 @@
 namespace deliver::held {
 namespace {
 
+// The wall clock may be set, and a partition may come to this node, at any time. A look that finds neither is cheap.
 constexpr std::chrono::seconds kLookEvery{5};
 constexpr std::chrono::minutes kTryAgainAfter{10};
 constexpr std::uint64_t kHeaderBytesMax = 64u << 10;
@@ -30,29 +30,29 @@ constexpr base::WallTime kNoEnd{};
 
 }  // namespace
 
-Digests::Digests(World world, DigestRules rules)
-    : world_(std::move(world)), rules_(std::move(rules)), background_(world_.executor, "held mail") {}
+Digests::Digests(World world, DigestRules rules) : world_(std::move(world)), rules_(std::move(rules)) {}
 
 void Digests::SetRules(const DigestRules& rules) {
   if (rules != rules_) served_.clear();
   rules_ = rules;
+  rules_changed_.Wake();
 }
 
-void Digests::Start() {
-  background_.Spawn(Watch());
+service::Job Digests::DigestJob() {
+  const auto log_failure = [](const base::Error& error) {
+    base::LogWarning("held_digests_late", {{"why", error.message()}, {"do", "they are sent once the cause is gone"}});
+  };
+  return {.name = "quarantine digests",
+          .retry_min = kTryAgainAfter,
+          .retry_max = kTryAgainAfter,
+          .trigger = &rules_changed_,
+          .log_failure = log_failure,
+          .run = [this] { return RunAndPlan(); }};
 }
 
-async::Task<void> Digests::Watch() {
-  for (bool was_told = false;;) {
-    const base::Result<> done = co_await Run();
-    // Once, however often it is tried again.
-    if (!done && !was_told) {
-      base::LogWarning("held_digests_late",
-                       {{"why", done.error().message()}, {"do", "they are sent once the cause is gone"}});
-    }
-    was_told = !done.has_value();
-    co_await async::Sleep(done ? std::chrono::seconds(kLookEvery) : kTryAgainAfter);
-  }
+async::Task<base::Result<service::NextRun>> Digests::RunAndPlan() {
+  CO_RETURN_IF_ERROR(co_await Run());
+  co_return rules_.at ? service::NextRun::After(kLookEvery) : service::NextRun::WhenWoken();
 }
 
 async::Task<base::Result<>> Digests::Run() {

@@ -12,13 +12,13 @@
 #include <vector>
 
 #include "async/asio.h"
-#include "async/task_group.h"
 #include "base/clock.h"
 #include "base/metrics.h"
 #include "base/result.h"
 #include "deliver/quarantine/digest_text.h"
 #include "deliver/quarantine/quarantine.h"
 #include "queue/mail_queue.h"
+#include "service/service.h"
 #include "store/types.h"
 
 namespace deliver::held {
@@ -42,12 +42,10 @@ struct DigestMetrics {
 // Mail ends only after a digest has said until when it is kept, and that was a day before at least. So mail for
 // somebody without a mailbox here is held until an operator decides.
 //
-// Thread: the queue's shard. Borrows all of World. Start() once, then await Stop() before destruction. Memory: what one
-// digest names, and kFoundMax places of mails.
+// Thread: the queue's shard. Borrows all of World. Memory: what one digest names, and kFoundMax places of mails.
 class Digests {
  public:
   struct World {
-    async::Executor executor;
     queue::MailQueue* queue = nullptr;
     std::function<async::Task<base::Result<store::Account>>(std::string address)> find_account;
     const base::Clock* clock = nullptr;
@@ -66,10 +64,9 @@ class Digests {
 
   Digests(World world, DigestRules rules);
 
-  // From the next look at the clock on, within seconds.
   void SetRules(const DigestRules& rules);
-  void Start();
-  async::Task<void> Stop() { return background_.Stop(); }
+  const DigestRules& rules() const { return rules_; }
+  service::Job DigestJob();
 
   // Does what is due by now, once. Errors: those of queue and store; what is left is done by the next call.
   async::Task<base::Result<>> Run();
@@ -89,7 +86,7 @@ class Digests {
     std::size_t size = 0;
   };
 
-  async::Task<void> Watch();
+  async::Task<base::Result<service::NextRun>> RunAndPlan();
   async::Task<base::Result<>> RunIn(replog::PartitionId partition, base::WallTime due);
   // Looks through one partition from `after` on. True: to its end.
   async::Task<base::Result<bool>> Gather(base::WallTime due, queue::QueueId* after, Found* found) const;
@@ -105,7 +102,7 @@ class Digests {
   World world_;
   DigestRules rules_;
   std::map<replog::PartitionId, base::WallTime> served_;  // The time of day that nothing is left to do for.
-  async::TaskGroup background_;
+  service::Trigger rules_changed_;
 };
 
 }  // namespace deliver::held

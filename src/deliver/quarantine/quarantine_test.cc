@@ -70,7 +70,6 @@ class HeldMailTest : public ::testing::Test {
                         .withdrawn = [this](const mail::Envelope&) { return withdrawn_; }});
     digests_ = std::make_unique<Digests>(
         Digests::World{
-            .executor = node_.executor(),
             .queue = queue_,
             .find_account = [this](std::string address) { return node_.store().FindAccount(std::move(address)); },
             .clock = &clock_,

@@ -28,72 +28,87 @@ constexpr int kSpread = 24;
 constexpr std::uint8_t kVersion = 1;
 constexpr std::size_t kKeptBytesMax = 7u << 20;  // Of each period: a value of the site has 16 MiB.
 
+void LogUnsavedDmarcCounts(const base::Error& error) {
+  base::LogInfo("dmarc_counts_unsaved", {{"why", error.message()}});
+}
+
 }  // namespace
 
-DmarcReports::DmarcReports(World world)
-    : world_(std::move(world)), changed_(world_.executor), background_(world_.executor, "DMARC reports") {}
+DmarcReports::DmarcReports(World world) : world_(std::move(world)) {}
 
 void DmarcReports::SetSettings(DmarcReportSettings settings) {
   settings_ = std::move(settings);
   world_.tally->SetOn(settings_.is_on);
-  changed_.NotifyAll();
+  settings_changed_.Wake();
 }
 
-void DmarcReports::Start() {
-  background_.Spawn(Watch());
+std::vector<service::Job> DmarcReports::Jobs() {
+  return {{.name = "DMARC reports", .trigger = &settings_changed_, .run = [this] { return SendWhatIsDue(); }},
+          // Only the coordinator can write a value of the site, and the other nodes send it their counts.
+          {.name = "saving DMARC counts",
+           .where = service::Where::kCoordinator,
+           .first_after = kKeptEvery,
+           .retry_min = kLookEvery,
+           .retry_max = kKeptEvery,
+           .trigger = &period_changed_,
+           .log_failure = LogUnsavedDmarcCounts,
+           .run = [this] { return Keep(); }}};
 }
 
 async::Task<void> DmarcReports::Stop() {
-  co_await background_.Stop();
-  co_await Keep();
+  if (const auto kept = co_await Keep(); !kept) LogUnsavedDmarcCounts(kept.error());
 }
 
-async::Task<void> DmarcReports::Watch() {
-  begin_ = world_.clock->WallNow();
-  co_await Load();
-  if (!waiting_.counts.empty()) co_await SendAll();
-  for (;;) {
-    const base::WallTime now = world_.clock->WallNow();
-    begin_ = std::min(begin_, now);  // The clock may have been set back.
-    const base::WallTime end = EndOfPeriod(begin_, settings_.every);
-    if (now < end) {
-      if (world_.clock->SteadyNow() - kept_at_ >= kKeptEvery) co_await Keep();
-      co_await changed_.WaitFor(std::min<base::WallTime::duration>(end - now, kLookEvery));
-      continue;
-    }
-    waiting_ = {.counts = world_.tally->Take(), .begin = std::exchange(begin_, now), .end = now};
-    if (settings_.is_on) co_await SendAll();
+async::Task<Result<service::NextRun>> DmarcReports::SendWhatIsDue() {
+  if (!is_loaded_) co_await Load();
+  if (!waiting_.counts.empty()) {
+    const service::Duration left = next_attempt_ - world_.clock->SteadyNow();
+    if (left.count() > 0) co_return service::NextRun::After(left);
+    co_await SendWaiting();
+    co_return service::NextRun::AtOnce();
   }
+  const base::WallTime now = world_.clock->WallNow();
+  begin_ = std::min(begin_, now);  // The clock may have been set back.
+  const base::WallTime end = EndOfPeriod(begin_, settings_.every);
+  if (now < end) co_return service::NextRun::After(std::min<base::WallTime::duration>(end - now, kLookEvery));
+  // The tally is empty while reports are switched off.
+  waiting_ = {.counts = world_.tally->Take(), .begin = std::exchange(begin_, now), .end = now};
+  PlanSending();
+  period_changed_.Wake();
+  co_return service::NextRun::AtOnce();
 }
 
-async::Task<void> DmarcReports::SendAll() {
-  async::Notifier never(world_.executor);
-  co_await Keep();
+void DmarcReports::PlanSending() {
   base::Random random(base::SecureRandom64());
   const std::chrono::milliseconds spread = std::chrono::milliseconds(settings_.every) / kSpread;
-  co_await never.WaitFor(std::chrono::milliseconds(random.Below(static_cast<std::uint64_t>(spread.count()) + 1)));
-  for (int attempt = 0; attempt < kAttempts && !waiting_.counts.empty(); ++attempt) {
-    if (attempt > 0) co_await never.WaitFor(kAgainAfter);
-    // Each stays here until it is sent: a stop keeps what is left.
-    for (auto domain = waiting_.counts.begin(); domain != waiting_.counts.end();) {
-      const Counts left = co_await Send({*domain}, waiting_.begin, waiting_.end);
-      domain = left.empty() ? waiting_.counts.erase(domain) : std::next(domain);
-    }
+  const std::chrono::milliseconds delay(random.Below(static_cast<std::uint64_t>(spread.count()) + 1));
+  next_attempt_ = world_.clock->SteadyNow() + delay;
+  attempts_ = 0;
+}
+
+async::Task<void> DmarcReports::SendWaiting() {
+  // Each stays here until it is sent: a stop keeps what is left.
+  for (auto domain = waiting_.counts.begin(); domain != waiting_.counts.end();) {
+    const Counts left = co_await Send({*domain}, waiting_.begin, waiting_.end);
+    domain = left.empty() ? waiting_.counts.erase(domain) : std::next(domain);
   }
+  attempts_ += 1;
+  next_attempt_ = world_.clock->SteadyNow() + kAgainAfter;
   if (!waiting_.counts.empty()) {
+    if (attempts_ < kAttempts) co_return;
     base::LogInfo("dmarc_reports_dropped",
                   {{"domains", waiting_.counts.size()}, {"why", "the DNS lookup of the report addresses failed"}});
   }
   waiting_ = {};
-  co_await Keep();
+  period_changed_.Wake();
 }
 
 // ---- What outlives a restart ----
 
 async::Task<void> DmarcReports::Load() {
-  kept_at_ = world_.clock->SteadyNow();
-  if (!world_.get) co_return;
-  const Result<std::string> kept = co_await world_.get();
+  begin_ = world_.clock->WallNow();
+  Result<std::string> kept;
+  if (world_.get) kept = co_await world_.get();
   is_loaded_ = true;
   has_kept_ = kept && !kept->empty();
   if (!has_kept_ || !settings_.is_on) co_return;
@@ -107,15 +122,16 @@ async::Task<void> DmarcReports::Load() {
   waiting_ = std::move(waiting);
   world_.tally->Load(counted);
   begin_ = std::min(begin_, begin);
+  PlanSending();
 }
 
-async::Task<void> DmarcReports::Keep() {
-  kept_at_ = world_.clock->SteadyNow();
-  // Not before what the last run has left is here: it would be lost.
-  if (!world_.put || !is_loaded_ || (!settings_.is_on && !has_kept_)) co_return;
-  has_kept_ = settings_.is_on;
-  const Result<> kept = co_await world_.put(settings_.is_on ? Encoded() : std::string());
-  if (!kept) base::LogInfo("dmarc_counts_unsaved", {{"why", kept.error().message()}});
+async::Task<Result<service::NextRun>> DmarcReports::Keep() {
+  // Saving before Load() would overwrite what the last run has left.
+  if (world_.put && is_loaded_ && (settings_.is_on || has_kept_)) {
+    has_kept_ = settings_.is_on;
+    CO_RETURN_IF_ERROR(co_await world_.put(settings_.is_on ? Encoded() : std::string()));
+  }
+  co_return service::NextRun::After(kKeptEvery);
 }
 
 std::string DmarcReports::Encoded() const {

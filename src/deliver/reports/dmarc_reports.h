@@ -6,10 +6,9 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "async/asio.h"
-#include "async/notifier.h"
-#include "async/task_group.h"
 #include "async/worker_pool.h"
 #include "base/clock.h"
 #include "base/metrics.h"
@@ -19,6 +18,7 @@
 #include "filter/sender/dmarc/dmarc_tally.h"
 #include "net/resolver.h"
 #include "queue/mail_queue.h"
+#include "service/service.h"
 
 namespace deliver {
 
@@ -34,12 +34,10 @@ struct DmarcReportSettings {
 // report is tried again twice. What was counted is kept once an hour and at the end (docs/format/reports.md), so a node
 // that dies forgets an hour at most.
 //
-// Thread: the shard of queue and tally. Borrows the world. Start(), then Stop() before destruction. Memory: the counts,
-// and one report.
-class DmarcReports {
+// Thread: the shard of queue and tally. Borrows the world. Memory: the counts, and one report.
+class DmarcReports final : public service::Service {
  public:
   struct World {
-    async::Executor executor;
     const base::Clock* clock = nullptr;
     queue::MailQueue* queue = nullptr;
     filter::sender::DmarcTally* tally = nullptr;
@@ -55,8 +53,8 @@ class DmarcReports {
   explicit DmarcReports(World world);
 
   void SetSettings(DmarcReportSettings settings);
-  void Start();
-  async::Task<void> Stop();
+  std::vector<service::Job> Jobs() override;
+  async::Task<void> Stop() override;
 
   // Queues the reports of what was counted since `begin`. Those of domains for which the DNS gave no answer come back.
   using Counts = std::map<std::string, filter::sender::DmarcCounts>;
@@ -68,12 +66,13 @@ class DmarcReports {
     base::WallTime begin{};
     base::WallTime end{};
   };
-  async::Task<void> Watch();
-  // Sends what waits.
-  async::Task<void> SendAll();
+  async::Task<base::Result<service::NextRun>> SendWhatIsDue();
+  void PlanSending();
+  // Makes one attempt to send what waits.
+  async::Task<void> SendWaiting();
   async::Task<void> Load();
-  // Or, when they are switched off, forgets what was kept.
-  async::Task<void> Keep();
+  // Saves the counts. If reports are switched off, it forgets what was saved.
+  async::Task<base::Result<service::NextRun>> Keep();
   std::string Encoded() const;
   // Errors: those of the resolver.
   async::Task<base::Result<>> SendReport(filter::sender::DmarcReport* report);
@@ -83,11 +82,12 @@ class DmarcReports {
   DmarcReportSettings settings_;
   base::WallTime begin_{};  // Of what is counted now.
   Period waiting_;          // It has ended, and its reports are not all sent.
-  base::SteadyTime kept_at_{};
+  base::SteadyTime next_attempt_{};
+  int attempts_ = 0;  // To send `waiting_`.
   bool is_loaded_ = false;
   bool has_kept_ = false;
-  async::Notifier changed_;  // The settings.
-  async::TaskGroup background_;
+  service::Trigger settings_changed_;
+  service::Trigger period_changed_;
 };
 
 // When the period ends in which a time lies. Pure.

@@ -24,11 +24,6 @@ async::Task<base::Result<>> Take(std::string value, std::string* kept) {
   co_return base::Result<>();
 }
 
-// Lets what was started come to its first wait.
-async::Task<void> Settle() {
-  for (int i = 0; i < 10; ++i) co_await asio::post(co_await asio::this_coro::executor, async::use_task);
-}
-
 class DmarcReportsTest : public ::testing::Test {
  protected:
   DmarcReportsTest() {
@@ -44,6 +39,11 @@ class DmarcReportsTest : public ::testing::Test {
     const base::WallTime now = bed_.node().clock().WallNow();
     return bed_.node().Run(reports_.Send(std::move(counts), now - std::chrono::hours(24), now));
   }
+  // Runs the job that sends reports until it asks for a pause.
+  void RunWhatIsDue(DmarcReports* reports) {
+    const service::Job job = reports->Jobs().at(0);
+    while (bed_.node().Do(job.run()).pause == service::Duration(0)) continue;
+  }
 
   TestBed bed_;
   net::DnsTable dns_;
@@ -51,8 +51,7 @@ class DmarcReportsTest : public ::testing::Test {
   async::WorkerPool worker_{{.name = "reports"}};
   filter::sender::DmarcTally tally_;
   base::Counter sent_;
-  DmarcReports reports_{{.executor = bed_.node().executor(),
-                         .clock = &bed_.node().clock(),
+  DmarcReports reports_{{.clock = &bed_.node().clock(),
                          .queue = bed_.queue(),
                          .tally = &tally_,
                          .resolver = &resolver_,
@@ -84,12 +83,30 @@ TEST_F(DmarcReportsTest, ComeBackWhileTheDnsFails) {
   EXPECT_EQ(left.at("y.test").rows.begin()->second, 3u);
 }
 
+TEST_F(DmarcReportsTest, FollowTheClockAndAreTriedAgainWhileTheDnsFails) {
+  const auto sent_after = [this](std::chrono::minutes time) {
+    bed_.node().clock().Advance(time);
+    RunWhatIsDue(&reports_);
+    return sent_.value();
+  };
+  RunWhatIsDue(&reports_);
+  DmarcReports::Counts counts;
+  counts["x.test"].rows[{.client_ip = "192.0.2.7", .author = "x.test"}] = 3;
+  tally_.Load(counts);
+  EXPECT_EQ(sent_after(std::chrono::hours(2)), 0u) << "the day has not ended";
+  dns_.Fail("_dmarc.x.test", net::DnsType::kTxt);
+  EXPECT_EQ(sent_after(std::chrono::hours(22)), 0u);
+  EXPECT_EQ(sent_after(std::chrono::hours(1)), 0u);
+  dns_.Mend("_dmarc.x.test", net::DnsType::kTxt);
+  EXPECT_EQ(sent_after(std::chrono::minutes(10)), 1u);
+  EXPECT_EQ(sent_after(std::chrono::hours(24)), 1u);
+}
+
 // Whatever ends a node: what was counted is there afterwards, and is told when its day is over.
 TEST_F(DmarcReportsTest, CountsSurviveARestart) {
   std::string kept;
   const auto world = [&](filter::sender::DmarcTally* tally) {
-    return DmarcReports::World{.executor = bed_.node().executor(),
-                               .clock = &bed_.node().clock(),
+    return DmarcReports::World{.clock = &bed_.node().clock(),
                                .queue = bed_.queue(),
                                .tally = tally,
                                .resolver = &resolver_,
@@ -105,8 +122,7 @@ TEST_F(DmarcReportsTest, CountsSurviveARestart) {
     filter::sender::DmarcTally tally;
     DmarcReports first(world(&tally));
     first.SetSettings(settings);
-    first.Start();
-    bed_.node().Run(Settle());
+    RunWhatIsDue(&first);
     tally.Load(counts);
     bed_.node().Run(first.Stop());
   }
@@ -114,8 +130,7 @@ TEST_F(DmarcReportsTest, CountsSurviveARestart) {
   filter::sender::DmarcTally tally;
   DmarcReports second(world(&tally));
   second.SetSettings(settings);
-  second.Start();
-  bed_.node().Run(Settle());
+  RunWhatIsDue(&second);
   ASSERT_THAT(tally.counts(), SizeIs(1));
   EXPECT_EQ(tally.counts().at("x.test").rows.begin()->second, 3u);
   bed_.node().Run(second.Stop());

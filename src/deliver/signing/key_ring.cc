@@ -26,9 +26,14 @@ std::string SelectorOfDay(base::WallTime time, KeyType type) {
                      static_cast<unsigned>(day.day()), type == KeyType::kEd25519 ? "e" : "");
 }
 
+// Add() refuses this selector from an operator, so a key that has it was created by AddFirstKey().
+std::string ProvisionalSelector(base::WallTime made) {
+  return SelectorOfDay(made, KeyType::kRsa) + "a";
+}
+
 }  // namespace
 
-KeyRing::KeyRing(World world) : world_(std::move(world)), background_(world_.executor, "signing keys") {}
+KeyRing::KeyRing(World world) : world_(std::move(world)), checked_all_at_(world_.clock->SteadyNow()) {}
 
 Result<> KeyRing::Hold(DomainKey key) {
   ASSIGN_OR_RETURN(DkimSigner signer, DkimSigner::Make(key.key, key.domain, key.selector));
@@ -123,8 +128,8 @@ std::vector<KeyReport> KeyRing::List(std::string_view domain) const {
 
 // ---- Changes ----
 
-std::string KeyRing::FreeSelector(const NewKey& wanted) const {
-  const std::string first = SelectorOfDay(world_.clock->WallNow(), wanted.type);
+std::string KeyRing::FreeSelector(const NewKey& wanted, base::WallTime made) const {
+  const std::string first = wanted.is_provisional ? ProvisionalSelector(made) : SelectorOfDay(made, wanted.type);
   std::string selector = first;
   for (int i = 2; keys_.contains({wanted.domain, selector}); ++i) selector = fmt::format("{}-{}", first, i);
   return selector;
@@ -138,8 +143,12 @@ async::Task<Result<KeyReport>> KeyRing::Add(NewKey wanted) {
   CO_RETURN_IF_ERROR(made);
   CO_RETURN_IF_ERROR(*made);
   const base::WallTime now = world_.clock->WallNow();
+  if (wanted.selector == ProvisionalSelector(now)) {
+    co_return Error(Errc::kInvalid, fmt::format("the selector {} is reserved for `posthorn domain add`: name another",
+                                                wanted.selector));
+  }
   DomainKey key{.domain = wanted.domain,
-                .selector = wanted.selector.empty() ? FreeSelector(wanted) : wanted.selector,
+                .selector = wanted.selector.empty() ? FreeSelector(wanted, now) : wanted.selector,
                 .key = **std::move(made),
                 .made = now};
   if (wanted.signs_now) key.signs_since = now;
@@ -164,7 +173,7 @@ async::Task<Result<KeyReport>> KeyRing::Add(NewKey wanted) {
 
 async::Task<Result<>> KeyRing::AddFirstKey(std::string domain) {
   if (!List(domain).empty() || !SignersOf(domain).empty()) co_return Result<>();
-  CO_RETURN_IF_ERROR(co_await Add({.domain = std::move(domain)}));
+  CO_RETURN_IF_ERROR(co_await Add({.domain = std::move(domain), .is_provisional = true}));
   co_return Result<>();
 }
 
@@ -172,8 +181,7 @@ std::optional<KeyReport> KeyRing::ProvisionalKeyOf(std::string_view domain) cons
   const std::vector<KeyReport> reports = List(domain);
   if (reports.size() != 1) return std::nullopt;
   const DomainKey& key = reports.front().key;
-  const bool is_provisional = !key.signs_since.has_value() && key.key.type() == KeyType::kRsa &&
-                              key.selector == SelectorOfDay(key.made, KeyType::kRsa);
+  const bool is_provisional = !key.signs_since.has_value() && key.selector == ProvisionalSelector(key.made);
   return is_provisional ? std::optional(reports.front()) : std::nullopt;
 }
 
@@ -286,24 +294,26 @@ bool KeyRing::HasWaiting() const {
   return std::ranges::any_of(keys_, [](const auto& one) { return !one.second.key.signs_since.has_value(); });
 }
 
-void KeyRing::Start() {
-  background_.Spawn(Watch());
+std::vector<service::Job> KeyRing::Jobs() {
+  const auto log_failure = [](const Error& error) {
+    base::LogWarning("signing_keys_unchecked", {{"why", error.message()}, {"note", "it is retried automatically"}});
+  };
+  return {{.name = "DKIM records",
+           .where = service::Where::kCoordinator,
+           .first_after = kLookEvery,
+           .retry_min = kLookEvery,
+           .retry_max = kLookEvery,
+           .log_failure = log_failure,
+           .run = [this] { return CheckIfDue(); }}};
 }
 
-async::Task<void> KeyRing::Watch() {
-  async::Notifier never(world_.executor);
-  base::SteadyTime looked_at = world_.clock->SteadyNow();
-  for (;;) {
-    co_await never.WaitFor(kLookEvery);
-    if (world_.is_kept_elsewhere && world_.is_kept_elsewhere()) continue;
-    const bool is_due = world_.clock->SteadyNow() - looked_at >= kLookAgainEvery;
-    if (!HasWaiting() && !is_due) continue;
-    if (is_due) looked_at = world_.clock->SteadyNow();
-    const auto checked = co_await Check("");
-    if (checked) continue;
-    base::LogWarning("signing_keys_unchecked",
-                     {{"why", checked.error().message()}, {"note", "it is retried automatically"}});
+async::Task<Result<service::NextRun>> KeyRing::CheckIfDue() {
+  const base::SteadyTime now = world_.clock->SteadyNow();
+  if (HasWaiting() || now - checked_all_at_ >= kLookAgainEvery) {
+    CO_RETURN_IF_ERROR(co_await Check(""));
+    checked_all_at_ = now;
   }
+  co_return service::NextRun::After(kLookEvery);
 }
 
 }  // namespace deliver

@@ -13,13 +13,14 @@
 #include <utility>
 #include <vector>
 
-#include "async/task_group.h"
+#include "async/asio.h"
 #include "async/worker_pool.h"
 #include "base/clock.h"
 #include "base/result.h"
 #include "deliver/signing/domain_key.h"
 #include "filter/sender/dkim/dkim_signer.h"
 #include "net/resolver.h"
+#include "service/service.h"
 #include "store/mail_store.h"
 
 namespace deliver {
@@ -51,28 +52,25 @@ struct KeyReport {
 struct NewKey {
   std::string domain;  // As DomainKey has it.
   filter::sender::KeyType type = filter::sender::KeyType::kRsa;
-  std::string selector{};  // Empty: one that says the day.
-  std::string pem{};       // An existing key; empty: a new one is made.
-  bool signs_now = false;  // Without a look at the DNS.
+  std::string selector{};       // Empty: one that says the day.
+  std::string pem{};            // An existing key; empty: a new one is made.
+  bool signs_now = false;       // Without a look at the DNS.
+  bool is_provisional = false;  // Nobody has asked for the key. Its selector records that.
 };
 
 // A key signs from the moment that the DNS was seen to have its record, so that nobody finds a signature without one.
 // The newest of its domain and type signs; the record of the one before has to stay for kRecordKept more.
 //
-// Thread: the store's shard. Load(), then Start(); Stop() before destruction. The keys lie in the store, and what is
-// held here is what the store has.
-class KeyRing {
+// Thread: the store's shard. Call Load() first. The keys lie in the store, and what is held here is what the store has.
+class KeyRing final : public service::Service {
  public:
   // All borrowed.
   struct World {
-    async::Executor executor;
     store::MailStore* store = nullptr;
     const base::Clock* clock = nullptr;
     async::WorkerPool* worker = nullptr;  // Makes keys, which takes long.
     // One that has not heard yet that a record is missing.
     std::function<async::Task<base::Result<std::shared_ptr<net::Resolver>>>()> fresh_resolver;
-    // Another node of the cluster looks for records, and changes keys. Empty: none does.
-    std::function<bool()> is_kept_elsewhere{};
   };
   using Signer = std::shared_ptr<const filter::sender::DkimSigner>;
 
@@ -86,9 +84,8 @@ class KeyRing {
   // Keys that cannot be read are left out and told of in the log. Again: takes over what has changed in the store, and
   // the others sign meanwhile. Errors: those of the store.
   async::Task<base::Result<>> Load();
-  // Looks for records from time to time.
-  void Start();
-  async::Task<void> Stop() { return background_.Stop(); }
+  // The coordinator looks for records from time to time.
+  std::vector<service::Job> Jobs() override;
 
   // Those that sign mail of a domain: its own, else those of the next domain above it that has some.
   std::vector<Signer> SignersOf(std::string_view domain) const;
@@ -98,13 +95,14 @@ class KeyRing {
 
   // By domain, the newest first. An empty domain: all.
   std::vector<KeyReport> List(std::string_view domain) const;
-  // Errors: kInvalid (the domain, the selector or the PEM), kExists (the selector), those of the store.
+  // Errors: kInvalid (the domain, the PEM, or a selector that is bad or reserved), kExists (the selector), those of the
+  // store.
   async::Task<base::Result<KeyReport>> Add(NewKey wanted);
   // Creates a key that waits for its record, unless the domain has one or a domain above signs for it. Errors: as
   // Add().
   async::Task<base::Result<>> AddFirstKey(std::string domain);
-  // Returns the domain's only key if it is still as AddFirstKey() makes one: RSA, named by its day, and never used. No
-  // mail depends on such a key, so the operator's own choice may take its place.
+  // Returns the domain's only key if AddFirstKey() has created it and it has never signed. No mail depends on such a
+  // key, so the operator's own choice may take its place.
   std::optional<KeyReport> ProvisionalKeyOf(std::string_view domain) const;
   // Lets a key sign without a look at the DNS. Errors: kNotFound, those of the store.
   async::Task<base::Result<KeyReport>> SignNow(DomainKey key);
@@ -129,12 +127,12 @@ class KeyRing {
   KeyReport ReportOn(const Held& held) const;
   // The key of the same domain and type that signs after this one; null: none does.
   const DomainKey* SuccessorOf(const DomainKey& key) const;
-  std::string FreeSelector(const NewKey& wanted) const;
+  std::string FreeSelector(const NewKey& wanted, base::WallTime made) const;
   async::Task<RecordLook> LookFor(net::Resolver* resolver, std::string name, std::string record) const;
   async::Task<base::Result<>> Settle(Name name, RecordLook look);
   async::Task<base::Result<>> BeginToSign(DomainKey key);
   bool HasWaiting() const;
-  async::Task<void> Watch();
+  async::Task<base::Result<service::NextRun>> CheckIfDue();
 
   World world_;
   std::map<Name, Held> keys_;
@@ -142,7 +140,7 @@ class KeyRing {
   std::map<std::string, std::uint64_t> lost_;                        // The same of those that the log has told of.
   std::map<std::string, std::vector<Signer>, std::less<>> signing_;  // By domain.
   std::uint64_t version_ = 0;
-  async::TaskGroup background_;
+  base::SteadyTime checked_all_at_;
 };
 
 }  // namespace deliver

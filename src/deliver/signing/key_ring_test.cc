@@ -19,20 +19,16 @@ using State = RecordLook::State;
 class KeyRingTest : public testing::Test {
  protected:
   KeyRingTest() { Load(); }
-  ~KeyRingTest() override { node_.Run(ring_->Stop()); }
 
   // A ring of this node, as a start makes it.
   void Load() {
-    if (ring_) node_.Run(ring_->Stop());
-    ring_ = std::make_unique<KeyRing>(KeyRing::World{.executor = node_.executor(),
-                                                     .store = &node_.store(),
-                                                     .clock = &node_.clock(),
-                                                     .worker = &worker_,
-                                                     .fresh_resolver = [this] { return Resolver(); }});
+    ring_ = std::make_unique<KeyRing>(
+        KeyRing::World{.store = &node_.store(), .clock = &node_.clock(), .worker = &worker_, .fresh_resolver = [this] {
+                         return Resolver();
+                       }});
     node_.Do(ring_->Load());
   }
   void Restart() {
-    node_.Run(ring_->Stop());
     ring_.reset();
     node_.Restart(store::TestIndex::kDeleted);
     Load();
@@ -69,8 +65,17 @@ TEST_F(KeyRingTest, AFirstKeyIsProvisionalUntilItSigns) {
   EXPECT_FALSE(ring_->ProvisionalKeyOf("example.org"));
   node_.Do(ring_->AddFirstKey("news.example.org"));
   EXPECT_TRUE(ring_->List("news.example.org").empty()) << "the domain above signs";
-  Add({.domain = "example.net", .selector = "mine"});
-  EXPECT_FALSE(ring_->ProvisionalKeyOf("example.net")) << "the operator has named it";
+}
+
+TEST_F(KeyRingTest, AKeyThatAnOperatorHasAddedIsNeverProvisional) {
+  node_.Do(ring_->AddFirstKey("example.org"));
+  Add({.domain = "example.net"});
+  Restart();
+  const KeyReport first = ring_->ProvisionalKeyOf("example.org").value();
+  EXPECT_FALSE(ring_->ProvisionalKeyOf("example.net"));
+  const auto alike = node_.Run(AddKey(ring_.get(), {.domain = "example.com", .selector = first.key.selector}));
+  ASSERT_FALSE(alike.has_value());
+  EXPECT_EQ(alike.error().code(), base::Errc::kInvalid);
 }
 
 TEST_F(KeyRingTest, AKeySignsFromTheMomentThatTheDnsHasItsRecord) {
@@ -91,12 +96,22 @@ TEST_F(KeyRingTest, AKeySignsFromTheMomentThatTheDnsHasItsRecord) {
   EXPECT_EQ(SignersOf("example.org"), Selectors{"ph20270115"});
 }
 
+TEST_F(KeyRingTest, ItsJobLooksForAWaitingKeyAtOnceAndForTheOthersDaily) {
+  const service::Job job = ring_->Jobs().at(0);
+  Add({.domain = "example.net", .signs_now = true});
+  node_.Do(job.run());
+  EXPECT_EQ(ring_->List("example.net").at(0).look.state, State::kNotAsked);
+  node_.clock().Advance(KeyRing::kLookAgainEvery);
+  node_.Do(job.run());
+  EXPECT_EQ(ring_->List("example.net").at(0).look.state, State::kMissing);
+  const KeyReport made = Add({.domain = "example.org"});
+  Publish(made);
+  node_.Do(job.run());
+  EXPECT_EQ(SignersOf("example.org"), Selectors{made.key.selector});
+}
+
 TEST_F(KeyRingTest, ARingThatLoadsAgainHasWhatAnotherOneHasChanged) {
-  KeyRing other({.executor = node_.executor(),
-                 .store = &node_.store(),
-                 .clock = &node_.clock(),
-                 .worker = &worker_,
-                 .fresh_resolver = {}});
+  KeyRing other({.store = &node_.store(), .clock = &node_.clock(), .worker = &worker_, .fresh_resolver = {}});
   const KeyReport made = Add({.domain = "example.org"});
   node_.Do(other.Load());
   EXPECT_TRUE(other.SignersOf("example.org").empty());
@@ -110,7 +125,6 @@ TEST_F(KeyRingTest, ARingThatLoadsAgainHasWhatAnotherOneHasChanged) {
   node_.Do(node_.store().RemoveSiteValue("dkim/example.org/" + made.key.selector));
   node_.Do(other.Load());
   EXPECT_TRUE(other.is_empty());
-  node_.Run(other.Stop());
 }
 
 TEST_F(KeyRingTest, AnotherRecordOrNoAnswerIsNone) {

@@ -45,7 +45,6 @@ class MailSignerTest : public testing::Test {
     const auto key = node_.Do(AddKey(&ring_, {.domain = "example.org", .selector = "s1", .signs_now = true}));
     signatures_.AddRecord("s1", "example.org", key->key.key.RecordText());
   }
-  ~MailSignerTest() override { node_.Run(ring_.Stop()); }
 
   static queue::Claim ClaimOf(std::uint64_t index, std::string client_ip, std::string auth_account = "") {
     queue::Claim claim;
@@ -66,11 +65,7 @@ class MailSignerTest : public testing::Test {
   store::TestNode node_;
   async::WorkerPool worker_{{.name = "signing"}};
   filter::sender::SignatureRig signatures_;
-  KeyRing ring_{{.executor = node_.executor(),
-                 .store = &node_.store(),
-                 .clock = &node_.clock(),
-                 .worker = &worker_,
-                 .fresh_resolver = {}}};
+  KeyRing ring_{{.store = &node_.store(), .clock = &node_.clock(), .worker = &worker_, .fresh_resolver = {}}};
   base::Counter signed_mails_, rewritten_, returned_, refused_, sealed_;
   const routing::TableFolder folder_;
   const std::shared_ptr<const routing::AddressBook> book_ = *routing::AddressBook::Load(

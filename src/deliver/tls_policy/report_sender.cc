@@ -3,7 +3,6 @@
 #include <utility>
 #include <vector>
 
-#include "async/deadline.h"
 #include "base/bytes.h"
 #include "base/log.h"
 #include "deliver/tls_policy/report_mail.h"
@@ -12,7 +11,6 @@
 namespace deliver::tls_policy {
 namespace {
 
-constexpr std::chrono::minutes kLookEvery{1};
 constexpr std::uint8_t kVersion = 1;
 constexpr std::size_t kWaitingBytesMax = 6u << 20;  // With what is counted less than a value of the site may have.
 
@@ -26,19 +24,7 @@ ReportSender::ReportSender(World world, Reporter reporter)
     : world_(std::move(world)),
       reporter_(std::move(reporter)),
       random_(base::SecureRandom64()),
-      day_(DayOf(world_.clock->WallNow())),
-      background_(world_.executor, "TLS reports") {}
-
-void ReportSender::Start() {
-  background_.Spawn(Watch());
-}
-
-async::Task<void> ReportSender::Watch() {
-  for (;;) {
-    co_await Look();
-    co_await async::Sleep(kLookEvery);
-  }
-}
+      day_(DayOf(world_.clock->WallNow())) {}
 
 async::Task<void> ReportSender::Look() {
   const base::WallTime now = world_.clock->WallNow();

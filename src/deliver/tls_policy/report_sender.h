@@ -10,7 +10,6 @@
 #include <string_view>
 
 #include "async/asio.h"
-#include "async/task_group.h"
 #include "base/clock.h"
 #include "base/metrics.h"
 #include "base/random.h"
@@ -25,7 +24,7 @@ namespace deliver::tls_policy {
 // world writes to a domain at once (RFC 8460 §4.1). Domains without a record _smtp._tls get none. What the DNS or a
 // page does not take is tried again for about a day (RFC 8460 §5.5).
 //
-// Thread: the reports' shard. Borrows what the world names. Start(), then await Stop() before destruction.
+// Thread: the reports' shard. Borrows what the world names.
 class ReportSender {
  public:
   // Puts a mail into the queue.
@@ -33,7 +32,6 @@ class ReportSender {
   // Hands a page a report, packed.
   using Post = std::function<async::Task<base::Result<>>(std::string host, std::string path, std::string file)>;
   struct World {
-    async::Executor executor;
     net::Resolver* resolver = nullptr;
     const base::Clock* clock = nullptr;
     TlsReports* reports = nullptr;
@@ -47,10 +45,8 @@ class ReportSender {
   static constexpr std::chrono::minutes kFirstRetryAfter{10};  // Twice as long each time.
 
   ReportSender(World world, Reporter reporter);
-  void Start();
-  async::Task<void> Stop() { return background_.Stop(); }
 
-  // Called once a minute, or by a test: begins anew when the day has changed, and sends what is due.
+  // Call it once a minute. It begins anew when the day has changed, and sends what is due.
   async::Task<void> Look();
 
   // What was counted today, and what is not sent yet, for after a restart (docs/format/reports.md).
@@ -66,7 +62,6 @@ class ReportSender {
     base::WallTime due{};
   };
 
-  async::Task<void> Watch();
   void EndDay(std::chrono::sys_days day, TlsReports* reports);
   // What of it is to be tried again.
   async::Task<std::list<Pending>> Send(Pending pending);
@@ -79,7 +74,6 @@ class ReportSender {
   base::Random random_;
   std::chrono::sys_days day_;
   std::list<Pending> pending_;
-  async::TaskGroup background_;
 };
 
 }  // namespace deliver::tls_policy

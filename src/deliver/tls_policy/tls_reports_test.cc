@@ -95,13 +95,11 @@ TEST(ReportMail, CarriesTheReportPacked) {
 class ReportSenderTest : public testing::Test {
  protected:
   ReportSenderTest() { bed_.clock.JumpWall(kDay + hours(12) - bed_.clock.WallNow()); }
-  ~ReportSenderTest() override { bed_.Run(sender_->Stop()); }
 
   std::unique_ptr<ReportSender> MakeSender() {
     reports_ = std::make_unique<TlsReports>();
     return std::make_unique<ReportSender>(
-        ReportSender::World{.executor = bed_.context.get_executor(),
-                            .resolver = &bed_.resolver,
+        ReportSender::World{.resolver = &bed_.resolver,
                             .clock = &bed_.clock,
                             .reports = reports_.get(),
                             .submit = [this](std::string to, const std::string&) { return Submit(std::move(to)); },
@@ -112,7 +110,6 @@ class ReportSenderTest : public testing::Test {
   }
   // Saved before the node ended, or died.
   void Restart(const std::string& saved) {
-    bed_.Run(sender_->Stop());
     sender_ = MakeSender();
     sender_->Load(saved);
   }

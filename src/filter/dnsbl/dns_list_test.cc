@@ -6,6 +6,7 @@
 #include "async/testing.h"
 #include "filter/dnsbl/list_monitor.h"
 #include "net/resolver_testing.h"
+#include "service/runner.h"
 
 namespace filter::dnsbl {
 namespace {
@@ -136,10 +137,13 @@ TEST_F(DnsListTest, ThatWorksSurvivesOneTestWithoutAnAnswer) {
 
 TEST_F(DnsListTest, IsTestedAgainAndAgainWithoutAnyMail) {
   using std::chrono::milliseconds;
-  ListMonitor monitor(context_.get_executor(), {.usual = milliseconds(5), .after_no_answer = milliseconds(1)});
+  ListMonitor monitor([this] { return &resolver_; }, {.usual = milliseconds(5), .after_no_answer = milliseconds(1)});
   base::MetricsRegistry registry;
   monitor.AddMetrics(&registry);
-  monitor.Start(&resolver_);
+  const base::SystemClock clock;
+  service::Runner runner({.executor = context_.get_executor(), .clock = &clock});
+  runner.Add(service::Phase::kDelivery, &monitor);
+  runner.Start();
   Configure({"bl.test 3"});
   dns_.AddIp("2.0.0.127.bl.test", "127.0.0.2");
   monitor.SetLists({list_}, {});
@@ -147,9 +151,11 @@ TEST_F(DnsListTest, IsTestedAgainAndAgainWithoutAnyMail) {
   dns_.Fail("1.0.0.127.bl.test", net::DnsType::kA);
   RunUntil(ListState::kNoAnswer);
   EXPECT_THAT(registry.Render(), HasSubstr("posthorn_filter_dns_lists{state=\"no_answer\"} 1"));
+  EXPECT_THAT(runner.Findings(),
+              ElementsAre(::testing::Field(&service::Finding::code, service::FindingCode::kDnsListFailing)));
   dns_.Mend("1.0.0.127.bl.test", net::DnsType::kA);
   RunUntil(ListState::kWorking);
-  async::RunTask(context_, monitor.Stop());
+  async::RunTask(context_, runner.Stop());
 }
 
 }  // namespace

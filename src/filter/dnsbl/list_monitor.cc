@@ -31,19 +31,31 @@ void ListMonitor::SetLists(Lists configured, AcceptedOffers accepted) {
   configured_ = std::move(configured);
   accepted_ = std::move(accepted);
   lists_ = AddAcceptedLists(configured_, accepted_);
-  replaced_.NotifyAll();
+  replaced_.Wake();
 }
 
-async::Task<void> ListMonitor::TestLoop(net::Resolver* resolver) {
-  for (;;) {
-    const Lists tested = lists_;
-    std::vector<async::Task<void>> tests;
-    for (const auto& list : tested) tests.push_back(list->Test(resolver));
-    co_await async::SideBySide(std::move(tests));
-    if (tested != lists_) continue;  // They were replaced meanwhile.
-    co_await replaced_.WaitFor(CountIn(ListState::kNoAnswer, lists_) > 0 ? intervals_.after_no_answer
-                                                                         : intervals_.usual);
+std::vector<service::Job> ListMonitor::Jobs() {
+  return {{.name = "DNSBL tests", .trigger = &replaced_, .run = [this] { return TestAll(); }}};
+}
+
+void ListMonitor::AddFindings(service::Findings* findings) const {
+  for (const auto& list : lists_) {
+    if (auto warning = list->Warning()) {
+      findings->push_back({.code = service::FindingCode::kDnsListFailing,
+                           .subject = ConfigKeyOf(list->kind()),
+                           .detail = *std::move(warning)});
+    }
   }
+}
+
+// A list that fails its test is a finding of its own, and no error of the job.
+async::Task<base::Result<service::NextRun>> ListMonitor::TestAll() {
+  const Lists tested = lists_;  // A reload may replace them meanwhile.
+  std::vector<async::Task<void>> tests;
+  for (const auto& list : tested) tests.push_back(list->Test(resolver_()));
+  co_await async::SideBySide(std::move(tests));
+  const bool lacks_answer = CountIn(ListState::kNoAnswer, lists_) > 0;
+  co_return service::NextRun::After(lacks_answer ? intervals_.after_no_answer : intervals_.usual);
 }
 
 }  // namespace filter::dnsbl

@@ -2,13 +2,16 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
+#include <utility>
+#include <vector>
 
 #include "async/asio.h"
-#include "async/notifier.h"
-#include "async/task_group.h"
 #include "base/metrics.h"
 #include "filter/dnsbl/list_set.h"
 #include "net/resolver.h"
+#include "service/finding.h"
+#include "service/service.h"
 
 namespace filter::dnsbl {
 
@@ -17,17 +20,17 @@ struct MonitorIntervals {
   std::chrono::milliseconds after_no_answer = std::chrono::seconds(30);
 };
 
-// Thread: one shard. Start() once, then await Stop() before destruction.
-class ListMonitor {
+// Thread: one shard.
+class ListMonitor final : public service::Service {
  public:
-  explicit ListMonitor(async::Executor executor, MonitorIntervals intervals = {})
-      : intervals_(intervals), replaced_(executor), testing_(executor, "DNS lists") {}
+  // `resolver` is first called by the job.
+  explicit ListMonitor(std::function<net::Resolver*()> resolver, MonitorIntervals intervals = {})
+      : resolver_(std::move(resolver)), intervals_(intervals) {}
 
   // The registry is rendered on this shard, and no more once the monitor is gone.
   void AddMetrics(base::MetricsRegistry* registry) const;
-  // `resolver` is borrowed.
-  void Start(net::Resolver* resolver) { testing_.Spawn(TestLoop(resolver)); }
-  async::Task<void> Stop() { return testing_.Stop(); }
+  std::vector<service::Job> Jobs() override;
+  void AddFindings(service::Findings* findings) const override;
 
   // All lists in use: the configured ones, and those of the accepted offers.
   const Lists& lists() const { return lists_; }
@@ -37,14 +40,14 @@ class ListMonitor {
   void SetLists(Lists configured, AcceptedOffers accepted);
 
  private:
-  async::Task<void> TestLoop(net::Resolver* resolver);
+  async::Task<base::Result<service::NextRun>> TestAll();
 
+  const std::function<net::Resolver*()> resolver_;
   const MonitorIntervals intervals_;
   Lists configured_;
   AcceptedOffers accepted_;
   Lists lists_;
-  async::Notifier replaced_;
-  async::TaskGroup testing_;
+  service::Trigger replaced_;
 };
 
 }  // namespace filter::dnsbl

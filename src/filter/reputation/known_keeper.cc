@@ -29,8 +29,7 @@ void LogLost(std::string_view name, const Error& error) {
 
 }  // namespace
 
-KnownKeeper::KnownKeeper(World world)
-    : world_(std::move(world)), never_(world_.executor), background_(world_.executor, "known senders") {}
+KnownKeeper::KnownKeeper(World world) : world_(std::move(world)), background_(world_.executor, "known senders") {}
 
 async::Task<void> KnownKeeper::Load() {
   for (const Part part : KnownSenders::kParts) {
@@ -49,24 +48,24 @@ async::Task<void> KnownKeeper::Load() {
   }
 }
 
-void KnownKeeper::Start() {
-  background_.Spawn(Watch());
+std::vector<service::Job> KnownKeeper::Jobs() {
+  return {{.name = "saving sender reputation",
+           .where = service::Where::kCoordinator,
+           .first_after = kEvery,
+           .retry_min = kEvery,
+           .retry_max = kEvery,
+           .log_failure = [](const Error&) {},  // KeepNew() has logged it.
+           .run = [this] { return KeepNew(); }}};
 }
 
 async::Task<void> KnownKeeper::Stop() {
   co_await background_.Stop();
-  co_await KeepNew();
-}
-
-async::Task<void> KnownKeeper::Watch() {
-  for (;;) {
-    co_await never_.WaitFor(kEvery);
-    co_await KeepNew();
-  }
-}
-
-async::Task<void> KnownKeeper::KeepNew() {
   if (world_.is_kept_elsewhere && world_.is_kept_elsewhere()) co_return;
+  base::Ignore(co_await KeepNew());  // KeepNew() has logged it.
+}
+
+async::Task<Result<service::NextRun>> KnownKeeper::KeepNew() {
+  Result<service::NextRun> outcome = service::NextRun::After(kEvery);
   for (const Part part : KnownSenders::kParts) {
     const Result<> kept = co_await Keep(part);
     if (kept) continue;
@@ -74,7 +73,9 @@ async::Task<void> KnownKeeper::KeepNew() {
                      {{"name", NameOf(part)},
                       {"why", kept.error().message()},
                       {"note", "it is retried automatically; a restart would lose the unsaved changes"}});
+    outcome = std::unexpected(kept.error());
   }
+  co_return outcome;
 }
 
 async::Task<Result<>> KnownKeeper::Keep(Part part) {
@@ -89,6 +90,7 @@ async::Task<Result<>> KnownKeeper::Keep(Part part) {
 // ---- Stopped accounts ----
 
 void KnownKeeper::KeepStopped(std::string account) {
+  world_.stopped_accounts->Add();
   base::LogWarning(
       "account_stopped",
       {{"account", account},

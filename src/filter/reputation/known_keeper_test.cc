@@ -44,6 +44,7 @@ class KnownKeeperTest : public ::testing::Test {
         : senders(&test->clock_),
           keeper({.executor = test->context_.get_executor(),
                   .senders = &senders,
+                  .stopped_accounts = &test->stopped_accounts_,
                   .get = [test](std::string name) { return test->volume_.Get(std::move(name)); },
                   .put = [test](std::string name,
                                 std::string value) { return test->volume_.Put(std::move(name), std::move(value)); },
@@ -62,6 +63,7 @@ class KnownKeeperTest : public ::testing::Test {
   asio::io_context context_{1};
   base::SimClock clock_;
   Volume volume_;
+  base::Counter stopped_accounts_;
   std::vector<std::string> told_;
 };
 
@@ -75,6 +77,17 @@ TEST_F(KnownKeeperTest, WhatWasLearnedIsThereAfterARestart) {
   const int writes = volume_.writes;
   Stop(&second);
   EXPECT_EQ(volume_.writes, writes) << "nothing new";
+}
+
+TEST_F(KnownKeeperTest, ItsJobFailsWhileTheVolumeIsFullAndSavesAfterwards) {
+  Running running(this);
+  const service::Job job = running.keeper.Jobs().at(0);
+  while (!running.senders.LearnUnknownRecipientOf(kAlice)) continue;
+  volume_.is_full = true;
+  EXPECT_FALSE(async::RunTask(context_, job.run()).has_value());
+  volume_.is_full = false;
+  EXPECT_TRUE(async::RunTask(context_, job.run()).has_value());
+  EXPECT_TRUE(Running(this).senders.IsStopped(kAlice));
 }
 
 TEST_F(KnownKeeperTest, DamagedValuesAreBegunAnew) {

@@ -39,8 +39,7 @@ ImplicitMetrics AddImplicitMetrics(base::MetricsRegistry* registry) {
                                          "Read messages that will be learned as ham if their users keep them.")};
 }
 
-ImplicitLabels::ImplicitLabels(World world)
-    : world_(std::move(world)), changed_(world_.executor), tasks_(world_.executor, "implicit labels") {}
+ImplicitLabels::ImplicitLabels(World world) : world_(std::move(world)) {}
 
 void ImplicitLabels::SetSettings(Settings settings) {
   settings_ = settings;
@@ -48,16 +47,16 @@ void ImplicitLabels::SetSettings(Settings settings) {
     if (!settings.is_on) budget.reset();
     if (settings.is_on && !budget) budget.emplace(kFromCorrespondentsPerDay);
   });
-  changed_.NotifyAll();
+  changed_.Wake();
 }
 
 void ImplicitLabels::Resume() {
   resumed_at_ = world_.clock->WallNow();
-  changed_.NotifyAll();
+  changed_.Wake();
 }
 
-void ImplicitLabels::Start() {
-  tasks_.Spawn(Run());
+std::vector<service::Job> ImplicitLabels::Jobs() {
+  return {{.name = "implicit training", .trigger = &changed_, .run = [this] { return LearnNext(); }}};
 }
 
 void ImplicitLabels::Add(LabelledMails mails) {
@@ -78,7 +77,7 @@ void ImplicitLabels::Enqueue(ReadMail mail, base::WallTime read_at) {
   }
   waiting_keys_.emplace(mail.mailbox, mail.uid);
   waiting_.emplace(read_at, std::move(mail));
-  changed_.NotifyAll();
+  changed_.Wake();
 }
 
 bool ImplicitLabels::AdmitFromCorrespondent(std::string_view account) {
@@ -93,27 +92,26 @@ bool ImplicitLabels::AdmitFromCorrespondent(std::string_view account) {
 void ImplicitLabels::AddFromCorrespondent(ImplicitLesson admitted) {
   if (from_correspondents_.size() >= kFromCorrespondentsMax) return world_.metrics.over_budget->Add();
   from_correspondents_.push_back(std::move(admitted));
-  changed_.NotifyAll();
+  changed_.Wake();
 }
 
-async::Task<void> ImplicitLabels::Run() {
-  for (;;) {
-    world_.metrics.waiting->Set(static_cast<std::int64_t>(waiting_.size()));
-    const base::WallTime now = world_.clock->WallNow();
-    const base::WallTime later = now + kSleepMax;
-    const base::WallTime recover_at = resumed_at_ ? *resumed_at_ + std::min(kRecoverAfter, settings_.delay) : later;
-    const base::WallTime learn_at = waiting_.empty() ? later : waiting_.begin()->first + settings_.delay;
-    if (!from_correspondents_.empty()) {
-      co_await Teach(std::move(from_correspondents_.front()));
-      from_correspondents_.pop_front();
-    } else if (recover_at <= now) {
-      co_await Recover(*std::exchange(resumed_at_, std::nullopt));
-    } else if (learn_at <= now) {
-      co_await LearnOldestIfKept();
-    } else {
-      co_await changed_.WaitFor(std::min({recover_at, learn_at, later}) - now);
-    }
+async::Task<base::Result<service::NextRun>> ImplicitLabels::LearnNext() {
+  world_.metrics.waiting->Set(static_cast<std::int64_t>(waiting_.size()));
+  const base::WallTime now = world_.clock->WallNow();
+  const base::WallTime later = now + kSleepMax;
+  const base::WallTime recover_at = resumed_at_ ? *resumed_at_ + std::min(kRecoverAfter, settings_.delay) : later;
+  const base::WallTime learn_at = waiting_.empty() ? later : waiting_.begin()->first + settings_.delay;
+  if (!from_correspondents_.empty()) {
+    co_await Teach(std::move(from_correspondents_.front()));
+    from_correspondents_.pop_front();
+  } else if (recover_at <= now) {
+    co_await Recover(*std::exchange(resumed_at_, std::nullopt));
+  } else if (learn_at <= now) {
+    co_await LearnOldestIfKept();
+  } else {
+    co_return service::NextRun::After(std::min({recover_at, learn_at, later}) - now);
   }
+  co_return service::NextRun::AtOnce();
 }
 
 // Mail that arrived less than the delay before the start cannot have been learned yet. Of older mail that is not known.

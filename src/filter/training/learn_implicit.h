@@ -15,14 +15,13 @@
 #include <utility>
 #include <vector>
 
-#include "async/notifier.h"
-#include "async/task_group.h"
 #include "base/clock.h"
 #include "base/guarded.h"
 #include "base/metrics.h"
 #include "filter/training/learn_budget.h"
 #include "filter/training/learn_labels.h"
 #include "filter/training/learn_trainer.h"
+#include "service/service.h"
 
 namespace filter {
 
@@ -37,8 +36,8 @@ ImplicitMetrics AddImplicitMetrics(base::MetricsRegistry* registry);
 // Users read spam too before they report or delete it. So a read mail waits for a delay, and is learned only if it is
 // still there afterwards. The waiting list is in memory; Resume() rebuilds most of it from the mailboxes.
 //
-// Thread: the teacher's shard, except where noted. Start(); Stop() before the teacher's.
-class ImplicitLabels final : public Labels {
+// Thread: the teacher's shard, except where noted. It must stop before the teacher.
+class ImplicitLabels final : public Labels, public service::Service {
  public:
   struct ReadMail {
     std::string account;
@@ -49,7 +48,6 @@ class ImplicitLabels final : public Labels {
 
   // All borrowed.
   struct World {
-    async::Executor executor;
     const base::Clock* clock = nullptr;
     Trainer* teacher = nullptr;
     // False while another node of the cluster does the learning.
@@ -76,8 +74,7 @@ class ImplicitLabels final : public Labels {
   void SetSettings(Settings settings);
   // This node starts, or takes over from another one.
   void Resume();
-  void Start();
-  async::Task<void> Stop() { return tasks_.Stop(); }
+  std::vector<service::Job> Jobs() override;
 
   // Keeps Label::kRead, and passes all other labels to the teacher.
   void Add(LabelledMails mails) override;
@@ -90,7 +87,7 @@ class ImplicitLabels final : public Labels {
 
  private:
   void Enqueue(ReadMail mail, base::WallTime read_at);
-  async::Task<void> Run();
+  async::Task<base::Result<service::NextRun>> LearnNext();
   async::Task<void> Recover(base::WallTime resumed_at);
   async::Task<void> LearnOldestIfKept();
   async::Task<bool> Teach(ImplicitLesson lesson);
@@ -103,8 +100,7 @@ class ImplicitLabels final : public Labels {
   std::set<std::pair<store::MailboxId, std::uint32_t>> waiting_keys_;
   std::deque<ImplicitLesson> from_correspondents_;
   std::optional<base::WallTime> resumed_at_;  // Until Recover() has begun.
-  async::Notifier changed_;
-  async::TaskGroup tasks_;
+  service::Trigger changed_;
 };
 
 }  // namespace filter

@@ -8,6 +8,7 @@
 #include "filter/training/learn_sample.h"
 #include "mail/address/spam_trap.h"
 #include "mail/header/verdict_fields.h"
+#include "service/runner.h"
 #include "store/testing.h"
 
 namespace filter {
@@ -31,9 +32,12 @@ std::string DeliveredMail(std::string_view subject, std::optional<mail::Class> c
 
 class ImplicitLabelsTest : public ::testing::Test {
  protected:
-  ImplicitLabelsTest() { labels_.Start(); }
+  ImplicitLabelsTest() {
+    runner_.Add(service::Phase::kDelivery, &labels_);
+    runner_.Start();
+  }
   ~ImplicitLabelsTest() override {
-    node_.Run(labels_.Stop());
+    node_.Run(runner_.Stop());
     node_.Run(teacher_.Stop());
   }
 
@@ -79,13 +83,13 @@ class ImplicitLabelsTest : public ::testing::Test {
                     .worker = &worker_,
                     .classifier = &classifier_,
                     .on_lesson = [this](auto&&...) { reports_ += 1; }}};
-  ImplicitLabels labels_{{.executor = node_.executor(),
-                          .clock = &clock_,
+  ImplicitLabels labels_{{.clock = &clock_,
                           .teacher = &teacher_,
                           .read_if_kept = [this](const ImplicitLabels::ReadMail& mail) { return Find(mail); },
                           .list_read = [this](auto, auto) { return async::Given(read_before_start_); },
                           .on_kept = [this](std::string_view bytes) { learned_.emplace_back(bytes); },
                           .metrics = metrics_}};
+  service::Runner runner_{{.executor = node_.executor(), .clock = &clock_}};
 };
 
 TEST_F(ImplicitLabelsTest, AReadMailIsLearnedOnlyIfItIsStillThereAfterTheDelay) {

@@ -99,11 +99,27 @@ async::Task<void> Trainer::Load() {
   }
 }
 
-void Trainer::Start() {
-  tasks_.Spawn(LearnFromMailboxes());
-  tasks_.Spawn(SaveNowAndThen());
-  tasks_.Spawn(ProveNowAndThen());
-  tasks_.Spawn(PublishRaisedThresholds());
+// Only the coordinator stores and proves models. The other nodes get copies.
+std::vector<service::Job> Trainer::Jobs() {
+  const auto log_unsaved = [](const base::Error& error) {
+    base::LogWarning("filter_learned_unsaved", {{"why", error.message()}, {"note", "it is retried in a minute"}});
+  };
+  return {{.name = "saving the filter's training",
+           .where = service::Where::kCoordinator,
+           .retry_min = kRetryAfter,
+           .trigger = &save_trigger_,
+           .log_failure = log_unsaved,
+           .run = [this] { return SaveIfDue(); }},
+          {.name = "proof of the filter's model",
+           .where = service::Where::kCoordinator,
+           .retry_min = kRetryAfter,
+           .trigger = &proof_trigger_,
+           .run = [this] { return ProveIfDue(); }},
+          {.name = "publishing the filter's threshold",
+           .where = service::Where::kCoordinator,
+           .retry_min = kRetryAfter,
+           .trigger = &publish_trigger_,
+           .run = [this] { return PublishRaisedThreshold(); }}};
 }
 
 async::Task<void> Trainer::Stop() {
@@ -206,10 +222,13 @@ async::Task<void> Trainer::CountStranger(learn::StrangerVerdict verdict, bool is
   const bool is_rescue = !is_spam && verdict.is_by_earned_threshold;
   if (!has_risen && !is_rescue) co_return;
   is_rise_unsaved_ = true;
-  if (has_risen) is_threshold_unpublished_ = true;
+  if (has_risen) {
+    is_threshold_unpublished_ = true;
+    publish_trigger_.Wake();
+  }
   NoteUnsaved(world_.clock->SteadyNow());
   const async::TaskLock::Held turn = co_await saving_.Take();
-  // SaveNowAndThen() retries a save that has failed, and logs why.
+  // SaveIfDue() retries a save that has failed, and logs why.
   base::Ignore(co_await SaveRaisedThreshold());
   if (has_risen) LogEarnedThreshold(classifier().proven().earned);
 }
@@ -252,6 +271,7 @@ void Trainer::NoteLesson(base::SteadyTime saved_from) {
   const base::SteadyTime now = world_.clock->SteadyNow();
   if (unproven_++ == 0) first_unproven_ = last_unproven_ = now;
   last_unproven_ = std::max(last_unproven_, now);
+  proof_trigger_.Wake();
   NoteUnsaved(saved_from);
 }
 
@@ -265,31 +285,19 @@ void Trainer::NoteUnsaved(base::SteadyTime counts_from) {
   last_lesson_ = counts_from;
   first_unsaved_ = has_unsaved() ? std::min(first_unsaved_, counts_from) : counts_from;
   lessons_ += 1;
-  changed_.NotifyAll();
+  save_trigger_.Wake();
 }
 
 base::SteadyTime Trainer::SaveIsDue() const {
   return std::min(last_lesson_ + pace_.quiet, first_unsaved_ + pace_.work);
 }
 
-async::Task<void> Trainer::SaveNowAndThen() {
-  for (;;) {
-    if (!has_unsaved()) {
-      co_await changed_.Wait();
-      continue;
-    }
-    if (const base::SteadyTime now = world_.clock->SteadyNow(); now < SaveIsDue()) {
-      co_await changed_.WaitFor(SaveIsDue() - now);
-      continue;
-    }
-    const auto saved = co_await Save();
-    if (saved) continue;
-    base::LogWarning("filter_learned_unsaved",
-                     {{"why", saved.error().message()}, {"note", "it is retried in a minute"}});
-    // Labels come meanwhile, and wake whoever waits for them.
-    async::Notifier never(world_.executor);
-    co_await never.WaitFor(kRetryAfter);
-  }
+async::Task<base::Result<service::NextRun>> Trainer::SaveIfDue() {
+  if (!has_unsaved()) co_return service::NextRun::WhenWoken();
+  const service::Duration left = SaveIsDue() - world_.clock->SteadyNow();
+  if (left.count() > 0) co_return service::NextRun::After(left);
+  CO_RETURN_IF_ERROR(co_await Save());
+  co_return service::NextRun::AtOnce();
 }
 
 async::Task<base::Result<>> Trainer::Save() {
@@ -304,7 +312,7 @@ async::Task<base::Result<>> Trainer::Save() {
   if (is_proven_unsaved_) CO_RETURN_IF_ERROR(co_await SaveProven());
   lessons_saved_ = lessons;
   first_unsaved_ = began;
-  changed_.NotifyAll();
+  save_trigger_.Wake();
   co_return base::Result<>();
 }
 
@@ -348,18 +356,12 @@ base::SteadyTime Trainer::ProofIsDue() const {
   return std::min(last_unproven_ + pace_.proof_after_many, first_unproven_ + pace_.work);
 }
 
-async::Task<void> Trainer::ProveNowAndThen() {
-  for (;;) {
-    if (unproven_ == 0 || !classifier().HasEnoughLabels()) {
-      co_await changed_.Wait();
-    } else if (const base::SteadyTime now = world_.clock->SteadyNow(); now < ProofIsDue()) {
-      co_await changed_.WaitFor(ProofIsDue() - now);
-    } else if (!co_await ProveAndSave()) {
-      // SaveNowAndThen() retries a save that has failed, and logs why.
-      async::Notifier never(world_.executor);
-      co_await never.WaitFor(kRetryAfter);
-    }
-  }
+async::Task<base::Result<service::NextRun>> Trainer::ProveIfDue() {
+  if (unproven_ == 0 || !classifier().HasEnoughLabels()) co_return service::NextRun::WhenWoken();
+  const service::Duration left = ProofIsDue() - world_.clock->SteadyNow();
+  if (left.count() > 0) co_return service::NextRun::After(left);
+  CO_RETURN_IF_ERROR(co_await ProveAndSave());
+  co_return service::NextRun::AtOnce();
 }
 
 async::Task<base::Result<>> Trainer::ProveAndSave(Pause pause) {
@@ -417,16 +419,16 @@ async::Task<base::Result<>> Trainer::Publish() {
   co_return base::Result<>();
 }
 
-async::Task<void> Trainer::PublishRaisedThresholds() {
-  for (;;) {
-    while (!std::exchange(is_threshold_unpublished_, false)) co_await changed_.Wait();
-    while (!co_await Publish()) {
-      async::Notifier never(world_.executor);
-      co_await never.WaitFor(kRetryAfter);
-    }
-    // SaveNowAndThen() retries a save that has failed, and logs why.
-    base::Ignore(co_await Save());
+async::Task<base::Result<service::NextRun>> Trainer::PublishRaisedThreshold() {
+  // The flag is cleared first, because another label may set it meanwhile.
+  if (!std::exchange(is_threshold_unpublished_, false)) co_return service::NextRun::WhenWoken();
+  if (base::Result<> published = co_await Publish(); !published) {
+    is_threshold_unpublished_ = true;
+    co_return std::move(published).error();
   }
+  // SaveIfDue() retries a save that has failed, and reports it. An error here would delay the next rise.
+  base::Ignore(co_await Save());
+  co_return service::NextRun::WhenWoken();
 }
 
 // ---- For other nodes ----

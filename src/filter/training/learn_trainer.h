@@ -22,6 +22,7 @@
 #include "filter/training/learn_labels.h"
 #include "filter/training/learn_shared.h"
 #include "filter/training/model_proof.h"
+#include "service/service.h"
 #include "store/mail_store.h"
 
 namespace filter {
@@ -45,9 +46,8 @@ TeacherMetrics AddTeacherMetrics(base::MetricsRegistry* registry);
 // The site's model changes only through the proof, which a worker runs when the labels have grown by a twentieth, and
 // otherwise an hour after a new label.
 //
-// Thread: the shard of sessions and store. The classifier is changed here and nowhere else. Load(), Start(); Stop()
-// before the store's.
-class Trainer final : public Labels {
+// Thread: the shard of sessions and store. The classifier is changed here and nowhere else. Call Load() first.
+class Trainer final : public Labels, public service::Service {
  public:
   // All borrowed.
   struct World {
@@ -86,9 +86,10 @@ class Trainer final : public Labels {
 
   // Takes over what was kept. Whatever is wrong with it, there is a classifier afterwards.
   async::Task<void> Load();
-  void Start();
+  void Start() override { tasks_.Spawn(LearnFromMailboxes()); }
+  std::vector<service::Job> Jobs() override;
   // Keeps what is not kept yet.
-  async::Task<void> Stop();
+  async::Task<void> Stop() override;
 
   void Add(LabelledMails mails) override;
   // The same of a mail that the caller has: its excerpt (kept_excerpt.h). Without an account it is
@@ -143,11 +144,11 @@ class Trainer final : public Labels {
   // threshold has changed.
   async::Task<base::Result<bool>> Prove(learn::ProvenModels proven);
   async::Task<base::Result<>> Publish();
-  async::Task<void> PublishRaisedThresholds();
+  async::Task<base::Result<service::NextRun>> PublishRaisedThreshold();
   void NoteProvenUnsaved();
-  async::Task<void> ProveNowAndThen();
+  async::Task<base::Result<service::NextRun>> ProveIfDue();
   base::SteadyTime ProofIsDue() const;
-  async::Task<void> SaveNowAndThen();
+  async::Task<base::Result<service::NextRun>> SaveIfDue();
   base::SteadyTime SaveIsDue() const;
   bool has_unsaved() const { return lessons_ != lessons_saved_; }
 
@@ -172,7 +173,10 @@ class Trainer final : public Labels {
   base::SteadyTime first_unproven_{};
   base::SteadyTime last_unproven_{};
   bool is_being_read_ = false;  // By a worker: nobody may learn.
-  async::Notifier changed_;     // Any of the above.
+  async::Notifier changed_;     // Mail waits, or the worker has finished reading.
+  service::Trigger save_trigger_;
+  service::Trigger proof_trigger_;
+  service::Trigger publish_trigger_;
   async::TaskLock saving_{world_.executor};
   async::TaskGroup tasks_;
 };

@@ -12,6 +12,7 @@
 #include "filter/learn/testing.h"
 #include "filter/training/learn_sample.h"
 #include "mail/header/verdict_fields.h"
+#include "service/runner.h"
 #include "store/full_volume_testing.h"
 #include "store/testing.h"
 
@@ -43,10 +44,10 @@ class School {
     account_ = node_.AddAccount(kAlice).id;
     Open();
   }
-  ~School() { node_.Run(teacher_->Stop()); }
+  ~School() { node_.Run(runner_->Stop()); }
 
   void Restart() {
-    node_.Run(teacher_->Stop());
+    node_.Run(runner_->Stop());
     node_.Restart();
     Open();
   }
@@ -54,7 +55,7 @@ class School {
   void Kill() {
     mffs::SimImage image(node_.device().Snapshot());
     std::string notes = node_.Notes();
-    node_.Run(teacher_->Stop());
+    node_.Run(runner_->Stop());
     node_.SetNotes(std::move(notes));
     node_.RestartOn(std::move(image));
     Open();
@@ -108,7 +109,10 @@ class School {
             .metrics = {.spam = &spam_, .good = &good_, .missed = &missed_, .saved_bytes = &saved_bytes_}},
         pace_);
     node_.Run(teacher_->Load());
-    teacher_->Start();
+    runner_ = std::make_unique<service::Runner>(
+        service::Runner::World{.executor = node_.executor(), .clock = &node_.clock()});
+    runner_->Add(service::Phase::kDelivery, teacher_.get());
+    runner_->Start();
   }
 
   Trainer::Pace pace_;
@@ -122,6 +126,7 @@ class School {
   std::vector<std::string> published_;
   std::unique_ptr<SharedClassifier> classifier_;
   std::unique_ptr<Trainer> teacher_;
+  std::unique_ptr<service::Runner> runner_;
 };
 
 TEST(KeptMail, IsWhatItsClientSentWithWhatWasFound) {

@@ -21,13 +21,14 @@
 #include "front/owners/owner_list.h"
 #include "front/parts.h"
 #include "gateway/leaders.h"
+#include "service/service.h"
 #include "smtp/intake/open_answers.h"
 
 namespace front {
 
 // Thread: the engine's, but where said. Stop() before destruction: when no session is left, and while their threads
 // run.
-class Peers {
+class Peers final : public service::Service {
  public:
   struct World {
     Parts parts;
@@ -43,8 +44,8 @@ class Peers {
   };
   explicit Peers(World world);
 
-  void Start();
-  async::Task<void> Stop();
+  void Start() override;
+  async::Task<void> Stop() override;
   // A conversation that another node has begun. Returns when it is over.
   async::Task<void> Serve(std::shared_ptr<cluster::member::PeerSession> session) {
     return owner_.Serve(std::move(session));

@@ -24,15 +24,13 @@
 #include "admin/operations/accounts.h"
 #include "admin/operations/node.h"
 #include "admin/queue/queue_walk.h"
-#include "async/deadline.h"
 #include "base/log.h"
+#include "base/random.h"
+#include "deliver/quarantine/quarantine.h"
 #include "deliver/reports/bounces.h"
 #include "gateway/sharing.h"
-#include "node/accounts/account_service.h"
 #include "node/accounts/erased_spans.h"
-#include "node/accounts/local_traces.h"
 #include "node/backup/set_aside_volumes.h"
-#include "node/node_parts.h"
 
 namespace node {
 namespace {
@@ -43,40 +41,40 @@ using base::Errc;
 using base::Error;
 using base::Result;
 
-Task<Result<>> DropFor(Node::Parts* node, const queue::QueuedMail* mail,
+Task<Result<>> DropFor(const Erasure::World* world, const queue::QueuedMail* mail,
                        const std::vector<history::AddressSpan>* spans) {
   std::vector<std::uint32_t> recipients;
   for (std::uint32_t i = 0; i < mail->recipients.size(); ++i) {
     const bool is_held_copy = mail->recipients[i].state == queue::RecipientState::kHeld &&
                               mail::IsCopyOfSentMail(mail->envelope.recipients[i].role);
     if (!is_held_copy && !deliver::held::IsInQuarantine(mail->recipients[i])) continue;
-    const std::string account = node->courier->AccountOf(mail->recipients[i].address);
+    const std::string account = world->account_of(mail->recipients[i].address);
     const auto has_it = [&](const history::AddressSpan& span) {
       return span.address == account && span.Has(mail->queued_at);
     };
     if (std::ranges::any_of(*spans, has_it)) recipients.push_back(i);
   }
   if (recipients.empty()) co_return Result<>();
-  Result<> dropped = co_await node->mail->queues().Drop(mail->id, std::move(recipients));
+  Result<> dropped = co_await world->parts->mail()->queues().Drop(mail->id, std::move(recipients));
   co_return accounts::IsNotFound(dropped) ? Result<>() : dropped;
 }
 
-Task<Result<>> DropHeldMail(Node::Parts* node, const accounts::AccountChange* change) {
+Task<Result<>> DropHeldMail(const Erasure::World* world, const accounts::AccountChange* change) {
   ASSIGN_OR_CO_RETURN(auto spans,
-                      co_await FindErasedSpans(node->mail.get(), change->account.id, change->erased_addresses));
+                      co_await FindErasedSpans(world->parts->mail(), change->account.id, change->erased_addresses));
   // If the removal could not be recorded, nothing tells the account's mail from its successor's.
   if (change->has_successor) {
     std::erase_if(spans, [change](const history::AddressSpan& span) {
       return span.address == change->account.address && span.until == base::WallTime::max();
     });
   }
-  admin::QueueWalk walk(node->mail->queues(), {});
+  admin::QueueWalk walk(world->parts->mail()->queues(), {});
   for (;;) {
     const auto mails = co_await walk.Next(1000);
     if (walk.missing() > 0)
       co_return Error(Errc::kBusy, "a queue of the cluster has no leader; see `posthorn cluster status`");
     if (mails.empty()) co_return Result<>();
-    for (const queue::QueuedMail& mail : mails) CO_RETURN_IF_ERROR(co_await DropFor(node, &mail, &spans));
+    for (const queue::QueuedMail& mail : mails) CO_RETURN_IF_ERROR(co_await DropFor(world, &mail, &spans));
   }
 }
 
@@ -121,16 +119,34 @@ std::vector<std::string> DescribeBlockedNodes(const std::vector<json::object>& r
   return sentences;
 }
 
-}  // namespace
+void LogFailedErasure(const base::Error& error) {
+  base::LogWarning("erase_failed",
+                   {{"error", error.message()}, {"do", "remove the cause; it is tried again by itself"}});
+}
 
-Erasure::Erasure(Node::Parts* node, const admin::AccountParts* parts, accounts::AuditLog* audit)
-    : node_(node), parts_(parts), audit_(audit), task_(node->executor(), "erasure") {}
+}  // namespace
 
 void Erasure::AddTo(admin::CommandTable* table) {
   table->Add<admin::op::UserErase>(&Erasure::Begin, this);
   table->Add<admin::op::UserErasures>(&Erasure::List, this);
   table->Add<admin::op::NodeErasure>(&Erasure::Report, this);
-  parts_->site->events->On("quarantine", accounts::Event::kErasure, std::bind_front(DropHeldMail, node_));
+  parts_->site->events->On("quarantine", accounts::Event::kErasure, std::bind_front(DropHeldMail, &world_));
+}
+
+service::Job Erasure::ErasingJob() {
+  constexpr std::chrono::seconds kErasureRetriedEvery{30};
+  return {.name = "erasures",
+          .retry_min = kErasureRetriedEvery,
+          .retry_max = kErasureRetriedEvery,
+          .watches = [this] { return parts_->mail()->site_table().revision(); },
+          .log_failure = LogFailedErasure,
+          .has_own_finding = true,
+          .run = [this] { return StepAndNoteTrouble(); }};
+}
+
+void Erasure::AddFindings(service::Findings* findings) const {
+  if (!trouble_.empty())
+    service::AddFinding(service::FindingCode::kErasureStalled, "an erasure is not done: " + trouble_, findings);
 }
 
 admin::Answer Erasure::Begin(admin::op::UserErase request) {
@@ -219,7 +235,7 @@ admin::Answer Erasure::List(admin::op::UserErasures request) {
 
 admin::Answer Erasure::Report() {
   json::array applied;
-  for (const auto& [partition, index] : node_->log->AppliedIndexes()) {
+  for (const auto& [partition, index] : world_.keepers.log->AppliedIndexes()) {
     applied.push_back(json::object{{"partition", partition.value()}, {"index", index.value()}});
   }
   json::object report{{"node", parts_->every_node->self()},
@@ -245,21 +261,18 @@ std::vector<std::uint32_t> Erasure::NodesLeft(const ErasureRow& row) const {
   return nodes;
 }
 
-Task<void> Erasure::Watch() {
-  for (;;) {
-    const Result<> done = co_await Step();
-    const bool is_waiting = !done && done.error().code() == Errc::kBusy;
-    const std::string trouble = done ? std::string() : done.error().message();
-    if (!done && !is_waiting && trouble != trouble_) {
-      base::LogWarning("erase_failed", {{"error", trouble}, {"do", "remove the cause; it is tried again by itself"}});
-    }
-    trouble_ = trouble;
-    const bool waits_for_copy = !done && done.error().code() == Errc::kExists;
-    const bool is_blocked =
-        waits_for_copy || (!done && (done.error().code() == Errc::kNoSpace || done.error().code() == Errc::kCorrupt));
-    blocked_at_ = is_blocked ? std::optional(parts_->site->clock->WallNow()) : std::nullopt;
-    co_await async::Sleep(std::chrono::seconds(done || is_waiting || waits_for_copy ? 1 : 30));
-  }
+// An erasure that waits has not failed, and looks each second whether it can go on.
+Task<Result<service::NextRun>> Erasure::StepAndNoteTrouble() {
+  const Result<> done = co_await Step();
+  const auto has_failed_with = [&done](Errc code) { return !done && done.error().code() == code; };
+  const bool waits_for_copy = has_failed_with(Errc::kExists);
+  if (waits_for_copy && done.error().message() != trouble_) LogFailedErasure(done.error());
+  trouble_ = done ? std::string() : done.error().message();
+  const bool is_blocked = waits_for_copy || has_failed_with(Errc::kNoSpace) || has_failed_with(Errc::kCorrupt);
+  blocked_at_ = is_blocked ? std::optional(parts_->site->clock->WallNow()) : std::nullopt;
+  if (!waits_for_copy && !has_failed_with(Errc::kBusy)) CO_RETURN_IF_ERROR(done);
+  if (done && !parts_->mail()->site_table().MayHave(ErasureRow::kName)) co_return service::NextRun::WhenWoken();
+  co_return service::NextRun::After(std::chrono::seconds(1));
 }
 
 Task<Result<>> Erasure::Step() {
@@ -270,13 +283,13 @@ Task<Result<>> Erasure::Step() {
     const store::Account erased{.id = row.account, .address = row.addresses.front()};
     if (const Result<> allowed = co_await accounts::CheckNotHeld(parts_->mail(), erased); !allowed) {
       result = Error(Errc::kBusy, allowed.error().message());
-      if (accounts::IsRefusalForHold(allowed.error()) && node_->accounts->IsCoordinator())
+      if (accounts::IsRefusalForHold(allowed.error()) && world_.is_coordinator())
         CO_RETURN_IF_ERROR(co_await CancelIfAccountIsLeft(id, row));
       continue;
     }
     const std::vector<std::uint32_t> left = NodesLeft(row);
     if (row.is_removed() && std::ranges::count(left, parts_->every_node->self()) > 0) due.emplace_back(id, row);
-    if (!node_->accounts->IsCoordinator() || (row.is_removed() && !left.empty())) continue;
+    if (!world_.is_coordinator() || (row.is_removed() && !left.empty())) continue;
     if (Result<> done = co_await (row.is_removed() ? Finish(id, row) : Remove(id, row)); !done)
       result = std::move(done);
   }
@@ -341,10 +354,10 @@ Task<Result<>> Erasure::Finish(std::string id, ErasureRow row) {
 
 Task<Result<>> Erasure::Close(std::string id, std::string address, std::string action) {
   const accounts::AuditEntry entry{.actor = "posthorn",
-                                   .source = node_->config.HostName(),
+                                   .source = world_.keepers.config->HostName(),
                                    .action = std::move(action),
                                    .target = std::move(address)};
-  co_await audit_->Add(entry, std::chrono::seconds(5));
+  co_await parts_->audit->Add(entry, std::chrono::seconds(5));
   co_return co_await accounts::Commit(parts_->site, {accounts::RemoveRow<ErasureRow>(id)});
 }
 
@@ -352,15 +365,15 @@ Task<Result<>> Erasure::Close(std::string id, std::string address, std::string a
 Task<Result<>> Erasure::Overwrite(Rows rows) {
   if (!std::ranges::all_of(rows, [this](const auto& one) { return overwritten_.contains(one.first); })) {
     percent_ = 0;
-    for (const auto& [id, row] : rows) CO_RETURN_IF_ERROR(co_await ReleaseTraces(node_, &row));
-    CO_RETURN_IF_ERROR(co_await WipeVolume(node_, [this](std::uint64_t done, std::uint64_t total) {
+    for (const auto& [id, row] : rows) CO_RETURN_IF_ERROR(co_await ReleaseTraces(&world_.keepers, &row));
+    CO_RETURN_IF_ERROR(co_await WipeVolume(&world_.keepers, [this](std::uint64_t done, std::uint64_t total) {
       percent_ = 100 * done / std::max<std::uint64_t>(total, 1);
     }));
     for (const auto& [id, row] : rows) overwritten_.insert(id);
   }
-  ASSIGN_OR_CO_RETURN(
-      const std::optional<std::string> copies,
-      co_await node_->file_worker.Run([config = node_->config] { return DescribeSetAsideVolumes(config); }));
+  ASSIGN_OR_CO_RETURN(const std::optional<std::string> copies,
+                      co_await parts_->site->worker->Run(
+                          [config = *world_.keepers.config] { return DescribeSetAsideVolumes(config); }));
   if (copies) co_return Error(Errc::kExists, *copies);
   overwritten_.clear();
   for (const auto& [id, row] : rows) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -17,9 +18,10 @@
 #include "accounts/audit_log.h"
 #include "admin/accounts/parts.h"
 #include "admin/operations/accounts.h"
-#include "async/task_group.h"
 #include "base/fields.h"
-#include "node/node.h"
+#include "node/accounts/local_traces.h"
+#include "service/finding.h"
+#include "service/service.h"
 
 namespace node {
 
@@ -48,17 +50,23 @@ struct ErasureRow {
 
 // Each step may be repeated, so an erasure goes on after a crash or a failover, and waits for a node that is down.
 //
-// Thread: the engine's. Borrows its arguments. Stop() before destruction.
+// Thread: the engine's. Borrows the parts of its World.
 class Erasure {
  public:
-  Erasure(Node::Parts* node, const admin::AccountParts* parts, accounts::AuditLog* audit);
+  struct World {
+    const admin::AccountParts* parts = nullptr;
+    TraceKeepers keepers;
+    std::function<bool()> is_coordinator;
+    // The account into which local delivery would put a recipient's mail.
+    std::function<std::string(const std::string& recipient)> account_of;
+  };
+
+  explicit Erasure(World world) : world_(std::move(world)), parts_(world_.parts) {}
 
   // Also registers the handler that drops quarantined mail.
   void AddTo(admin::CommandTable* table);
-  void Start() { task_.Spawn(Watch()); }
-  async::Task<void> Stop() { return task_.Stop(); }
-  // Why this node's part has failed last; empty if it has not.
-  const std::string& trouble() const { return trouble_; }
+  service::Job ErasingJob();
+  void AddFindings(service::Findings* findings) const;
 
  private:
   using Rows = std::vector<std::pair<std::string, ErasureRow>>;
@@ -71,7 +79,7 @@ class Erasure {
   boost::json::object ToJson(const std::string& id, const ErasureRow& row) const;
   std::vector<std::uint32_t> NodesLeft(const ErasureRow& row) const;
 
-  async::Task<void> Watch();
+  async::Task<base::Result<service::NextRun>> StepAndNoteTrouble();
   async::Task<base::Result<>> Step();
   // These are the coordinator's.
   async::Task<base::Result<>> Remove(std::string id, ErasureRow row);
@@ -82,14 +90,12 @@ class Erasure {
   // Each node's own.
   async::Task<base::Result<>> Overwrite(Rows rows);
 
-  Node::Parts* node_;
+  const World world_;
   const admin::AccountParts* parts_;
-  accounts::AuditLog* audit_;
-  std::string trouble_;
+  std::string trouble_;                       // Why this node's last attempt has failed; empty if it has not.
   std::optional<base::WallTime> blocked_at_;  // Of the last attempt, if only an operator can end its trouble.
   std::set<std::string> overwritten_;         // The erasures that only wait for a copy of the volume to be deleted.
   std::uint64_t percent_ = 0;                 // Of the volume, while it is being wiped.
-  async::TaskGroup task_;
 };
 
 }  // namespace node

@@ -9,8 +9,7 @@
 
 #include "history/erasure.h"
 #include "node/accounts/erased_spans.h"
-#include "node/dav/dav_service.h"
-#include "node/node_parts.h"
+#include "node/accounts/erasure.h"
 #include "replog/chunks/chunk_store.h"
 #include "replog/conversion/converter.h"
 #include "replog/pins/pins.h"
@@ -20,10 +19,9 @@
 
 namespace node {
 
-async::Task<base::Result<>> ReleaseTraces(Node::Parts* parts, const ErasureRow* row) {
-  if (parts->replicas != nullptr) {
-    for (const auto& [partition, since] : parts->replicas->Trash())
-      CO_RETURN_IF_ERROR(co_await parts->replicas->Erase(partition));
+async::Task<base::Result<>> ReleaseTraces(const TraceKeepers* parts, const ErasureRow* row) {
+  if (cluster::replica::Replicas* const replicas = parts->replicas()) {
+    for (const auto& [partition, since] : replicas->Trash()) CO_RETURN_IF_ERROR(co_await replicas->Erase(partition));
   }
   const std::map<replog::PartitionId, replog::Index> applied = parts->log->AppliedIndexes();
   for (const auto& [partition, index] : row->barrier) {
@@ -32,11 +30,11 @@ async::Task<base::Result<>> ReleaseTraces(Node::Parts* parts, const ErasureRow* 
       co_return base::Error(base::Errc::kBusy, "this node's replicas are catching up");
   }
   for (const auto& [partition, index] : row->barrier) parts->log->pins().BreakIfBefore(partition, index);
-  ASSIGN_OR_CO_RETURN(auto spans, co_await FindErasedSpans(parts->mail.get(), row->account, row->addresses));
+  ASSIGN_OR_CO_RETURN(auto spans, co_await FindErasedSpans(parts->mail, row->account, row->addresses));
   CO_RETURN_IF_ERROR(co_await parts->history->Erase(
-      history::EventEraser(std::move(spans), parts->config.recipient_delimiter.front(), row->removed)));
+      history::EventEraser(std::move(spans), parts->config->recipient_delimiter.front(), row->removed)));
   CO_RETURN_IF_ERROR(co_await parts->search_index->AwaitRemovals());
-  parts->dav->Forget(row->account);
+  parts->forget_in_dav(row->account);
   for (const std::string& address : row->addresses)
     CO_RETURN_IF_ERROR(co_await parts->authenticator->EraseKnownClients(address));
   std::set partitions{row->partition, store::PartitionOf(store::kSiteTableAccount),
@@ -48,7 +46,8 @@ async::Task<base::Result<>> ReleaseTraces(Node::Parts* parts, const ErasureRow* 
 }
 
 // The logs of all partitions, because a mail may have passed through a queue.
-async::Task<base::Result<>> WipeVolume(Node::Parts* parts, std::function<void(std::uint64_t, std::uint64_t)> progress) {
+async::Task<base::Result<>> WipeVolume(const TraceKeepers* parts,
+                                       std::function<void(std::uint64_t, std::uint64_t)> progress) {
   for (const auto& [partition, index] : parts->log->AppliedIndexes())
     CO_RETURN_IF_ERROR(co_await parts->log->CutLog(partition));
   // What a snapshot has replaced is released by the checkpoint after the one that has the snapshot.

@@ -10,11 +10,6 @@
 #include <variant>
 #include <vector>
 
-#include "node/config/settings.h"
-#include "node/filter/recipient_checks.h"
-#include "node/node_parts.h"
-#include "node/tls/acme_service.h"
-
 namespace node {
 
 void AddDomainTo(const NodeConfig& own, const std::string& domain, const std::string& alias_of, NodeConfig* config) {
@@ -41,19 +36,18 @@ std::vector<std::string> KeysNamingDomain(const NodeConfig& config, const std::s
   return keys;
 }
 
-ManagedDomains::ManagedDomains(Node::Parts* parts)
-    : parts_(parts),
-      for_discovery_([table = &parts->store->site_table()](std::string_view domain) -> std::optional<std::string> {
+ManagedDomains::ManagedDomains(gateway::Client* mail, std::function<async::Task<void>()> on_change)
+    : mail_(mail),
+      on_change_(std::move(on_change)),
+      for_discovery_([table = &mail->site_table()](std::string_view domain) -> std::optional<std::string> {
         const std::optional<accounts::Domain> row = accounts::FindRow<accounts::Domain>(*table, domain);
         if (!row || !row->is_served) return std::nullopt;
         return row->alias_of.empty() ? std::string(domain) : row->alias_of;
-      }) {
-  SetConfigured(parts->config.domains);
-}
+      }) {}
 
 std::function<bool(std::string_view)> ManagedDomains::Test() const {
   // Queued mail and users' rules may still name addresses of a renamed domain.
-  return [table = &parts_->store->site_table()](std::string_view domain) {
+  return [table = &mail_->site_table()](std::string_view domain) {
     return accounts::IsManagedDomain(*table, domain) || accounts::IsFormerDomain(*table, domain);
   };
 }
@@ -74,31 +68,29 @@ void ManagedDomains::SetConfigured(std::vector<std::string> domains) {
   }
 }
 
-async::Task<void> ManagedDomains::Read() {
+async::Task<base::Result<>> ManagedDomains::Read() {
   const std::uint64_t stamp = Stamp();
-  if (stamp == read_stamp_) co_return;
-  auto rows = co_await accounts::ListRows<accounts::Domain>(parts_->mail.get(), {.limit = kListedMax});
-  if (!rows || stamp != Stamp()) co_return;  // The next call tries again.
-  rows_ = *std::move(rows);
+  if (stamp == read_stamp_) co_return base::Result<>();
+  ASSIGN_OR_CO_RETURN(auto rows, co_await accounts::ListRows<accounts::Domain>(mail_, {.limit = kListedMax}));
+  if (stamp != Stamp()) co_return base::Result<>();  // That change of the table causes another call.
+  rows_ = std::move(rows);
   read_stamp_ = stamp;
   SetConfigured(configured_);
+  co_return base::Result<>();
 }
 
-async::Task<void> ManagedDomains::Follow() {
-  co_await Read();
+async::Task<base::Result<>> ManagedDomains::Follow() {
+  base::Result<> read = co_await Read();
   const std::uint64_t stamp = Stamp();
-  if (stamp == followed_stamp_) co_return;
-  if (parts_->courier != nullptr) SetCourierOptions(parts_, LocalCourierOptionsOf(parts_->config));
-  if (parts_->recipient_checks != nullptr) parts_->recipient_checks->FollowDomains();
-  parts_->lost_domains->Search(parts_->config.domains);
-  parts_->acme->Wake();
-  co_await parts_->queue->RouteAnew();
+  if (stamp == followed_stamp_) co_return read;
+  co_await on_change_();
   if (read_stamp_ == stamp) followed_stamp_ = stamp;
+  co_return read;
 }
 
 std::uint64_t ManagedDomains::Stamp() const {
   using accounts::DomainStamp;
-  return accounts::FindRow<DomainStamp>(parts_->store->site_table(), DomainStamp::kKey).value_or(DomainStamp()).random;
+  return accounts::FindRow<DomainStamp>(mail_->site_table(), DomainStamp::kKey).value_or(DomainStamp()).random;
 }
 
 }  // namespace node

@@ -9,9 +9,11 @@
 #include <vector>
 
 #include "accounts/domains.h"
+#include "async/asio.h"
+#include "base/result.h"
 #include "discovery/site.h"
+#include "gateway/client.h"
 #include "node/config/config.h"
-#include "node/node.h"
 
 namespace node {
 
@@ -29,7 +31,8 @@ class ManagedDomains {
  public:
   static constexpr std::uint32_t kListedMax = 1000;
 
-  explicit ManagedDomains(Node::Parts* parts);
+  // `on_change` makes the other parts go by a new list. Borrows the client.
+  ManagedDomains(gateway::Client* mail, std::function<async::Task<void>()> on_change);
 
   // Any thread.
   std::function<bool(std::string_view domain)> Test() const;
@@ -41,14 +44,15 @@ class ManagedDomains {
   void SetConfigured(std::vector<std::string> domains);
 
   // Reads the list anew if it has changed.
-  async::Task<void> Read();
-  // The same, and then the queue and the other parts follow it.
-  async::Task<void> Follow();
+  async::Task<base::Result<>> Read();
+  // The same, and then the queue and the other parts follow it. They follow the site table even after an error.
+  async::Task<base::Result<>> Follow();
 
  private:
   std::uint64_t Stamp() const;
 
-  Node::Parts* parts_;
+  gateway::Client* mail_;
+  const std::function<async::Task<void>()> on_change_;
   const discovery::ManagedDomains for_discovery_;
   std::vector<std::string> configured_;
   std::vector<std::pair<std::string, accounts::Domain>> rows_;

@@ -1,19 +1,13 @@
 #include "node/accounts/removal_expiry.h"
 
-#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <string>
 #include <utility>
 
 #include "accounts/legal_hold.h"
-#include "async/deadline.h"
 #include "base/checked_clock.h"
 #include "base/log.h"
-#include "node/accounts/account_service.h"
-#include "node/backup/carry_over.h"
-#include "node/node_parts.h"
-#include "node/storage/retention.h"
 
 namespace node {
 
@@ -22,34 +16,29 @@ using async::Task;
 using base::Result;
 
 void RemovalExpiry::AddTo(admin::CommandTable* table) {
+  table_ = table;
   table->Add<admin::op::UndeletePurge>(&RemovalExpiry::PurgeEarly, this);
 }
 
-Task<void> RemovalExpiry::Run(const admin::EveryNode* every_node) {
-  // A hold from before a restore may cover an account that looks expired.
-  co_await CarryOverAll(node_, every_node);
-  constexpr int kSecondsBetweenExpiries = 60;
-  int seconds_to_expiry = 0;
-  // It grows, because just after a failover the partition of an interrupted removal may have no leader yet.
-  int seconds_between = 1;
-  for (std::uint64_t keep_days = 0;; co_await async::Sleep(std::chrono::seconds(1))) {
-    if (!site_->mail->site_table().MayHave(Removal::kName)) continue;
-    const bool is_reloaded = keep_days != node_->config.undelete_keep_days;
-    keep_days = node_->config.undelete_keep_days;
-    if (!node_->accounts->IsCoordinator()) {
-      seconds_to_expiry = 0;
-      seconds_between = 1;
-    } else if (--seconds_to_expiry < 0 || is_reloaded) {
-      co_await Expire();
-      seconds_to_expiry = seconds_between;
-      seconds_between = std::min(2 * seconds_between, kSecondsBetweenExpiries);
-    }
-  }
+service::Job RemovalExpiry::ExpiryJob() {
+  return {.name = "expiry of removed accounts",
+          .where = service::Where::kCoordinator,
+          .trigger = &carried_over_,
+          .watches = [this] { return site_->mail->site_table().revision() + config_->undelete_keep_days; },
+          .run = [this] { return Expire(); }};
 }
 
-Task<void> RemovalExpiry::Expire() {
-  const admin::Caller caller{.actor = "posthorn", .client_ip = node_->config.HostName()};
-  for (const auto& [key, row] : (co_await accounts::ListAllRows<Removal>(site_->mail)).value_or(Rows())) {
+void RemovalExpiry::NoteCarriedOver() {
+  is_carried_over_ = true;
+  carried_over_.Wake();
+}
+
+Task<Result<service::NextRun>> RemovalExpiry::Expire() {
+  if (!is_carried_over_) co_return service::NextRun::WhenWoken();
+  const admin::Caller caller{.actor = "posthorn", .client_ip = config_->HostName()};
+  ASSIGN_OR_CO_RETURN(const Rows rows, co_await accounts::ListAllRows<Removal>(site_->mail));
+  Result<> all_done;
+  for (const auto& [key, row] : rows) {
     Result<> done;
     if (row.step != Removal::Step::kRemoved) {
       const auto from_leaders = site_->mail->ReadFromLeaders();
@@ -62,7 +51,10 @@ Task<void> RemovalExpiry::Expire() {
     base::LogWarning("removed_account_stuck", {{"account", row.address},
                                                {"error", done.error().message()},
                                                {"do", "remove the cause; it is tried again each minute"}});
+    all_done = std::move(done).error().In(row.address);
   }
+  CO_RETURN_IF_ERROR(all_done);
+  co_return service::NextRun::After(std::chrono::minutes(1));
 }
 
 // One call does a limited amount, so that its client gets an answer in time.
@@ -83,7 +75,7 @@ admin::Answer RemovalExpiry::PurgeEarly(admin::op::UndeletePurge request) {
     base::LogInfo("removed_account_purged_early", {{"account", row.address}});
     purged += 1;
   }
-  ASSIGN_OR_CO_RETURN(const store::Usage mail, co_await node_->retention->deleted()->Purge(age, kBytesPerCall));
+  ASSIGN_OR_CO_RETURN(const store::Usage mail, co_await deleted_->Purge(age, kBytesPerCall));
   const bool has_more = purged == kAccountsPerCall || mail.bytes >= kBytesPerCall;
   // An account that cannot be purged must not keep the rest from making room.
   if (!has_more) CO_RETURN_IF_ERROR(all_purged);
@@ -98,7 +90,7 @@ bool RemovalExpiry::MayPurge(const std::string& key, const Removal& row, std::ch
 
 // As a command, so that it runs on the coordinator and is audited.
 Task<Result<>> RemovalExpiry::Purge(std::string key, admin::Caller caller) const {
-  CO_RETURN_IF_ERROR(co_await node_->commands->table()->Run("user.purge", {{"account", key}}, std::move(caller)));
+  CO_RETURN_IF_ERROR(co_await table_->Run("user.purge", {{"account", key}}, std::move(caller)));
   co_return Result<>();
 }
 

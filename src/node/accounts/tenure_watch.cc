@@ -1,18 +1,19 @@
 #include "node/accounts/tenure_watch.h"
 
 #include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "accounts/aliases.h"
 #include "accounts/lifecycle/tenure_upkeep.h"
 #include "accounts/role.h"
 #include "accounts/tenure.h"
 #include "admin/queue/queue_walk.h"
-#include "async/deadline.h"
 #include "base/checked_clock.h"
-#include "node/accounts/account_service.h"
-#include "node/node_parts.h"
 
 namespace node {
 namespace {
@@ -23,19 +24,21 @@ using base::Result;
 constexpr std::chrono::hours kTenuresExpireEvery{24};
 
 // A tenure is needed for as long as anything that it explains is kept.
-Task<Result<>> ExpireUnneededTenures(Node::Parts* parts, const accounts::Site* site) {
-  if (!site->mail->site_table().MayHave(accounts::Tenures::kName)) co_return Result<>();
-  base::WallTime::duration kept =
-      std::chrono::days(std::max(parts->config.audit_keep_days, parts->config.history_keep_days));
+Task<Result<service::NextRun>> ExpireUnneededTenures(const accounts::Site* site, const NodeConfig* config) {
+  if (!site->mail->site_table().MayHave(accounts::Tenures::kName))
+    co_return service::NextRun::After(kTenuresExpireEvery);
+  base::WallTime::duration kept = std::chrono::days(std::max(config->audit_keep_days, config->history_keep_days));
   admin::QueueWalk walk(site->mail->queues(), {});
   for (bool is_end = false; !is_end;) {
     const auto mails = co_await walk.Next(UINT32_MAX);
     is_end = mails.empty();
     for (const queue::QueuedMail& mail : mails) kept = std::max(kept, base::AgeOf(*site->clock, mail.queued_at));
   }
-  if (walk.missing() > 0) co_return Result<>();
+  if (walk.missing() > 0)
+    co_return base::Error(base::Errc::kBusy, "a queue of the cluster has no leader; see `posthorn cluster status`");
   // The history expires in runs, and so somewhat late.
-  co_return co_await accounts::ExpireTenures(site, kept + std::chrono::days(30));
+  CO_RETURN_IF_ERROR(co_await accounts::ExpireTenures(site, kept + std::chrono::days(30)));
+  co_return service::NextRun::After(kTenuresExpireEvery);
 }
 
 // The account keeps the mail and the history of all domains when the configuration names another archive.
@@ -50,30 +53,46 @@ Task<Result<>> MarkConfiguredArchive(const accounts::Site* site, std::string arc
                                                                   });
 }
 
+// Empty: the configuration names none.
+std::string ConfiguredArchiveOf(const accounts::Site* site) {
+  const std::vector<std::string> archives = site->addresses()->ArchivesOf({});
+  return archives.empty() ? std::string() : archives.front();
+}
+
+Task<Result<service::NextRun>> MarkArchiveOnceItExists(const accounts::Site* site) {
+  std::string archive = ConfiguredArchiveOf(site);
+  if (archive.empty()) co_return service::NextRun::WhenWoken();
+  const Result<> marked = co_await MarkConfiguredArchive(site, std::move(archive));
+  // Nothing announces a new account, and a missing archive has a finding of its own.
+  if (accounts::IsNotFound(marked)) co_return service::NextRun::After(std::chrono::seconds(1));
+  CO_RETURN_IF_ERROR(marked);
+  co_return service::NextRun::WhenWoken();
+}
+
 }  // namespace
 
-std::chrono::milliseconds LeadOfPeerClocks(const Node::Parts* parts) {
+std::chrono::milliseconds LeadOfPeerClocks(const cluster::member::Member* member) {
   std::chrono::milliseconds lead{0};
-  const cluster::member::Member* const member = parts->cluster->member();
   if (member == nullptr) return lead;
   for (const auto& [id, described] : member->map().map().nodes) lead = std::max(lead, -member->FactsOf(id).clock_ahead);
   return lead;
 }
 
-// What fails is tried again in the next round.
-Task<void> WatchTenures(Node::Parts* parts, const accounts::Site* site) {
-  std::string marked;
-  base::SteadyTime expired_at = site->clock->SteadyNow();
-  for (std::chrono::seconds wait{0};; wait = std::chrono::seconds(1)) {
-    co_await async::Sleep(wait);
-    if (!parts->accounts->IsCoordinator()) continue;
-    for (const std::string& archive : site->addresses()->ArchivesOf({})) {
-      if (archive != marked && co_await MarkConfiguredArchive(site, archive)) marked = archive;
-    }
-    if (site->clock->SteadyNow() - expired_at < kTenuresExpireEvery) continue;
-    expired_at = site->clock->SteadyNow();
-    base::Ignore(co_await ExpireUnneededTenures(parts, site));
-  }
+service::Job TenureExpiryJob(const accounts::Site* site, const NodeConfig* config) {
+  return {.name = "expiry of tenures",
+          .where = service::Where::kCoordinator,
+          .first_after = kTenuresExpireEvery,
+          .retry_min = std::chrono::minutes(10),
+          .retry_max = kTenuresExpireEvery,
+          .run = [site, config] { return ExpireUnneededTenures(site, config); }};
+}
+
+service::Job ArchiveMarkJob(const accounts::Site* site) {
+  return {.name = "mark of the archive",
+          .where = service::Where::kCoordinator,
+          .retry_max = std::chrono::seconds(5),
+          .watches = [site] { return std::hash<std::string>()(ConfiguredArchiveOf(site)); },
+          .run = [site] { return MarkArchiveOnceItExists(site); }};
 }
 
 }  // namespace node

@@ -4,14 +4,17 @@
 #include <chrono>
 
 #include "accounts/site.h"
-#include "node/node.h"
+#include "cluster/member/member.h"
+#include "node/config/config.h"
+#include "service/service.h"
 
 namespace node {
 
-// How far the fastest clock of another node is ahead of this one's. Zero outside a cluster.
-std::chrono::milliseconds LeadOfPeerClocks(const Node::Parts* parts);
+// How far the fastest clock of another node is ahead of this one's. Outside a cluster `member` is null, and it is zero.
+std::chrono::milliseconds LeadOfPeerClocks(const cluster::member::Member* member);
 
-// Runs until it is cancelled. Thread: the engine's. Borrows all.
-async::Task<void> WatchTenures(Node::Parts* parts, const accounts::Site* site);
+// Both jobs borrow their arguments, and run on the engine's thread.
+service::Job TenureExpiryJob(const accounts::Site* site, const NodeConfig* config);
+service::Job ArchiveMarkJob(const accounts::Site* site);
 
 }  // namespace node

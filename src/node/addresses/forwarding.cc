@@ -58,7 +58,6 @@ void MakeForwarding(Node::Parts* parts) {
 
 void MakeDmarcReports(Node::Parts* parts, deliver::NoticeRecipients recipients_of) {
   parts->dmarc_reports = std::make_unique<deliver::DmarcReports>(deliver::DmarcReports::World{
-      .executor = parts->executor(),
       .clock = parts->world.clock,
       .queue = parts->queue.get(),
       .tally = &parts->dmarc_tally,
@@ -68,6 +67,7 @@ void MakeDmarcReports(Node::Parts* parts, deliver::NoticeRecipients recipients_o
       .sent = &parts->metrics.AddCounter("posthorn_dmarc_reports_sent", "DMARC aggregate reports sent."),
       .get = [parts] { return parts->store->GetSiteValue(kDmarcReportsName); },
       .put = [parts](std::string value) { return parts->store->PutSiteValue(kDmarcReportsName, std::move(value)); }});
+  parts->services.Add(service::Phase::kDelivery, parts->dmarc_reports.get());
 }
 
 std::string NoticeAddressOf(const Node::Parts& parts, std::string sender) {

@@ -13,6 +13,7 @@
 #include "base/guarded.h"
 #include "gateway/client.h"
 #include "routing/problem.h"
+#include "service/service.h"
 
 namespace node {
 
@@ -42,7 +43,7 @@ routing::Problem WarningOf(const std::string& domain, const LostAccounts::Some& 
 //
 // Thread: the store's shard; sessions on others may call Contains(). Borrows the store. Stop() is awaited before
 // destruction.
-class LostDomains {
+class LostDomains final : public service::Service {
  public:
   LostDomains(async::Executor executor, gateway::Client* mail) : mail_(mail), search_(executor, "lost domains") {}
 
@@ -50,7 +51,7 @@ class LostDomains {
   // When the node begins to serve a cluster's clients. Only the first call searches, unless that search fails: else all
   // nodes would read all accounts at each failover.
   void SearchCluster(std::vector<std::string> served);
-  async::Task<void> Stop() { return search_.Stop(); }
+  async::Task<void> Stop() override { return search_.Stop(); }
 
   // Whether accounts have this domain, and it is not served; false until that is found.
   bool Contains(std::string_view domain) const {

@@ -14,7 +14,6 @@
 #include "base/random.h"
 #include "node/config/config_environment.h"
 #include "node/config/config_page.h"
-#include "node/node_parts.h"
 
 namespace node {
 namespace {
@@ -59,8 +58,8 @@ std::string BackupJob::Problem() const {
   return output.messages.back();
 }
 
-BackupJobs::BackupJobs(Node::Parts* parts)
-    : parts_(parts), changed_(parts->executor()), tasks_(parts->executor(), "backup jobs") {}
+BackupJobs::BackupJobs(World world)
+    : world_(std::move(world)), changed_(world_.executor), tasks_(world_.executor, "backup jobs") {}
 
 Task<void> BackupJobs::Stop() {
   is_stopping_ = true;
@@ -70,7 +69,7 @@ Task<void> BackupJobs::Stop() {
 }
 
 base::Result<BackupJobs::Job> BackupJobs::Make(JobKind kind, std::uint32_t node, std::string started_by) {
-  if (parts_->world.program.empty()) return base::Error(base::Errc::kUnsupported, "this node cannot start processes");
+  if (world_.program.empty()) return base::Error(base::Errc::kUnsupported, "this node cannot start processes");
   if (is_stopping_) return base::Error(base::Errc::kBusy, "the node is stopping; try again");
   const auto running =
       std::ranges::count_if(jobs_, [kind](const Job& one) { return one->kind == kind && !one->result; });
@@ -81,8 +80,8 @@ base::Result<BackupJobs::Job> BackupJobs::Make(JobKind kind, std::uint32_t node,
   const Job& job = jobs_.emplace_back(std::make_shared<BackupJob>());
   job->id = fmt::format("{}-{}", node, base::RandomHex(8));
   job->kind = kind;
-  job->started = parts_->world.clock->WallNow();
-  job->steady_start = parts_->world.clock->SteadyNow();
+  job->started = world_.clock->WallNow();
+  job->steady_start = world_.clock->SteadyNow();
   job->started_by = std::move(started_by);
   return job;
 }
@@ -110,7 +109,7 @@ Task<void> BackupJobs::Run(Job job, std::vector<std::string> options, Epilogue e
   // The worker fills an object of its own, since requests read the job's meanwhile.
   JobProcess process;
   JobProcess::Command command = CommandOf(job->kind, std::move(options));
-  auto started = co_await parts_->file_worker.Run([&] { return process.Start(std::move(command)); });
+  auto started = co_await world_.worker->Run([&] { return process.Start(std::move(command)); });
   if (started && *started) {
     job->process = std::move(process);
     co_await Watch(job.get());
@@ -127,7 +126,7 @@ Task<void> BackupJobs::Run(Job job, std::vector<std::string> options, Epilogue e
 Task<void> BackupJobs::Watch(BackupJob* job) {
   std::optional<base::SteadyTime> kill_at;
   while (job->process.Poll()) {
-    const base::SteadyTime now = parts_->world.clock->SteadyNow();
+    const base::SteadyTime now = world_.clock->SteadyNow();
     const bool is_late = job->kind == JobKind::kListing && now - job->steady_start >= kListingTimeMax;
     if (!kill_at && (is_stopping_ || is_late)) {
       job->failure = is_late ? "the target did not answer in time" : "its node was stopped";
@@ -140,17 +139,16 @@ Task<void> BackupJobs::Watch(BackupJob* job) {
 }
 
 JobProcess::Command BackupJobs::CommandOf(JobKind kind, std::vector<std::string> options) const {
-  std::vector<std::string> arguments{"--json", "--progress", "--config=" + parts_->world.config_path,
-                                     "--socket=" + parts_->config.ControlSocketPath(),
+  std::vector<std::string> arguments{"--json", "--progress", "--config=" + world_.config_path,
+                                     "--socket=" + world_.config->ControlSocketPath(),
                                      kind == JobKind::kRestore || kind == JobKind::kListing ? "restore" : "backup"};
   if (kind == JobKind::kDrill) arguments.emplace_back("drill");
   if (kind == JobKind::kRepair) arguments.emplace_back("repair");
   // Somebody waits for the answer.
   if (kind == JobKind::kListing) arguments.emplace_back("--retry-for=5");
   std::ranges::move(options, std::back_inserter(arguments));
-  return {.program = parts_->world.program,
-          .arguments = std::move(arguments),
-          .variables = BackupKeysAsVariables(parts_->config)};
+  return {
+      .program = world_.program, .arguments = std::move(arguments), .variables = BackupKeysAsVariables(*world_.config)};
 }
 
 }  // namespace node

@@ -14,10 +14,12 @@
 
 #include "async/notifier.h"
 #include "async/task_group.h"
+#include "async/worker_pool.h"
+#include "base/clock.h"
 #include "base/result.h"
 #include "node/backup/backup_record.h"
 #include "node/backup/job_process.h"
-#include "node/node.h"
+#include "node/config/config.h"
 
 namespace node {
 
@@ -39,7 +41,7 @@ struct BackupJob {
   std::string Problem() const;
 };
 
-// Thread: the engine's. Stop() before destruction, and before the node's log stops.
+// Thread: the engine's. Borrows what the world names. Stop() before destruction, and before the node's log stops.
 class BackupJobs {
  public:
   // Shared by the list of jobs, the task that runs it, and the requests that wait for it.
@@ -61,7 +63,16 @@ class BackupJobs {
     Job job_;
   };
 
-  explicit BackupJobs(Node::Parts* parts);
+  struct World {
+    async::Executor executor;
+    const NodeConfig* config = nullptr;
+    const base::Clock* clock = nullptr;
+    async::WorkerPool* worker = nullptr;
+    std::string program;  // The path of `posthorn`. It is empty if the node cannot start processes.
+    std::string config_path;
+  };
+
+  explicit BackupJobs(World world);
   // Ends the processes, and gives them and their epilogues a few seconds.
   async::Task<void> Stop();
 
@@ -82,7 +93,7 @@ class BackupJobs {
   async::Task<void> Watch(BackupJob* job);
   JobProcess::Command CommandOf(BackupJob::Kind kind, std::vector<std::string> options) const;
 
-  Node::Parts* const parts_;
+  const World world_;
   std::deque<Job> jobs_;
   bool is_stopping_ = false;
   async::Notifier changed_;

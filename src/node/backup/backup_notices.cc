@@ -8,26 +8,25 @@
 
 #include "base/log.h"
 #include "node/backup/backup_service.h"
-#include "node/node_parts.h"
 
 namespace node {
 namespace {
 
-double UnixTimeOfLastSuccess(const Node::Parts* parts, WorkKind kind) {
-  const base::WallTime time = parts->backups->Rules().LastSuccess(kind, kAnyTarget).value_or(base::WallTime());
+double UnixTimeOfLastSuccess(const BackupService* backups, WorkKind kind) {
+  const base::WallTime time = backups->Rules().LastSuccess(kind, kAnyTarget).value_or(base::WallTime());
   return static_cast<double>(std::chrono::floor<std::chrono::seconds>(time).time_since_epoch().count());
 }
 
 template <class Number>
-double OfLastGoodRun(const Node::Parts* parts, Number WorkOutcome::* member) {
-  const BackupRules rules = parts->backups->Rules();
+double OfLastGoodRun(const BackupService* backups, Number WorkOutcome::* member) {
+  const BackupRules rules = backups->Rules();
   const WorkOutcome* const run = rules.record.LastGood(WorkKind::kRun, rules.target);
   return run == nullptr ? 0 : static_cast<double>(run->*member);
 }
 
-double CountBackupWarnings(const Node::Parts* parts, BackupProblem problem) {
+double CountBackupWarnings(const BackupService* backups, BackupProblem problem) {
   const auto is_it = [problem](const BackupFinding& one) { return one.problem == problem && one.is_warning; };
-  return static_cast<double>(std::ranges::count_if(parts->backups->Rules().Findings(), is_it));
+  return static_cast<double>(std::ranges::count_if(backups->Rules().Findings(), is_it));
 }
 
 }  // namespace
@@ -51,27 +50,26 @@ void LogProblem(const BackupFinding& finding) {
                                       {"why", finding.text}});
 }
 
-void AddBackupMetrics(Node::Parts* parts) {
-  base::MetricsRegistry& metrics = parts->metrics;
-  metrics.AddCallback("posthorn_backup_last_success_time_seconds",
-                      "Unix time at which the last complete backup of this node ended; 0 if none has.",
-                      [parts] { return UnixTimeOfLastSuccess(parts, WorkKind::kRun); });
-  metrics.AddCallback("posthorn_backup_last_drill_time_seconds",
-                      "Unix time at which the last drill that passed ended; 0 if none has.",
-                      [parts] { return UnixTimeOfLastSuccess(parts, WorkKind::kDrill); });
-  metrics.AddCallback("posthorn_backup_size_bytes", "Size of the last complete backup.",
-                      [parts] { return OfLastGoodRun(parts, &WorkOutcome::bytes); });
-  metrics.AddCallback("posthorn_backup_added_bytes", "What the last complete backup added to its target.",
-                      [parts] { return OfLastGoodRun(parts, &WorkOutcome::bytes_added); });
-  metrics.AddCallback("posthorn_backup_duration_seconds", "How long the last complete backup took.",
-                      [parts] { return OfLastGoodRun(parts, &WorkOutcome::seconds); });
-  metrics.AddCallback("posthorn_backup_scheduled", "1 if the site has a backup target and a schedule.",
-                      [parts] { return parts->backups->Rules().runs.is_empty() ? 0.0 : 1.0; });
+void AddBackupMetrics(base::MetricsRegistry* metrics, const BackupService* backups) {
+  metrics->AddCallback("posthorn_backup_last_success_time_seconds",
+                       "Unix time at which the last complete backup of this node ended; 0 if none has.",
+                       [backups] { return UnixTimeOfLastSuccess(backups, WorkKind::kRun); });
+  metrics->AddCallback("posthorn_backup_last_drill_time_seconds",
+                       "Unix time at which the last drill that passed ended; 0 if none has.",
+                       [backups] { return UnixTimeOfLastSuccess(backups, WorkKind::kDrill); });
+  metrics->AddCallback("posthorn_backup_size_bytes", "Size of the last complete backup.",
+                       [backups] { return OfLastGoodRun(backups, &WorkOutcome::bytes); });
+  metrics->AddCallback("posthorn_backup_added_bytes", "What the last complete backup added to its target.",
+                       [backups] { return OfLastGoodRun(backups, &WorkOutcome::bytes_added); });
+  metrics->AddCallback("posthorn_backup_duration_seconds", "How long the last complete backup took.",
+                       [backups] { return OfLastGoodRun(backups, &WorkOutcome::seconds); });
+  metrics->AddCallback("posthorn_backup_scheduled", "1 if the site has a backup target and a schedule.",
+                       [backups] { return backups->Rules().runs.is_empty() ? 0.0 : 1.0; });
   // The first is only ever a note.
   for (std::size_t i = 1; i < kBackupProblemNames.size(); ++i) {
-    metrics.AddCallback(
+    metrics->AddCallback(
         "posthorn_backup_problem", "1 while `posthorn backup status` warns of this problem.",
-        [parts, i] { return CountBackupWarnings(parts, static_cast<BackupProblem>(i)); },
+        [backups, i] { return CountBackupWarnings(backups, static_cast<BackupProblem>(i)); },
         fmt::format("problem=\"{}\"", kBackupProblemNames.at(i)));
   }
 }

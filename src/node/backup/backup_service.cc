@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -12,18 +13,15 @@
 #include "accounts/site.h"
 #include "admin/control/forwarded_commands.h"
 #include "admin/control/json_values.h"
+#include "admin/findings/finding_json.h"
 #include "async/deadline.h"
 #include "backup/repository/key.h"
 #include "backup/target/address.h"
 #include "base/log.h"
 #include "base/replace_file.h"
+#include "cluster/member/member.h"
 #include "mail/digest.h"
-#include "node/accounts/account_service.h"
 #include "node/backup/backup_notices.h"
-#include "node/backup/damage_commands.h"
-#include "node/node_parts.h"
-#include "node/storage/kept_state.h"
-#include "node/storage/new_volume.h"
 
 namespace node {
 namespace {
@@ -85,76 +83,115 @@ std::vector<std::uint32_t> MembersOf(const cluster::member::Member& member) {
   return nodes;
 }
 
-}  // namespace
-
-BackupService::BackupService(Node::Parts* parts)
-    : parts_(parts),
-      restored_(ReadRestoredSite(parts->config)),
-      unrecorded_run_(ReadLastBackupFile(parts->config)),
-      key_id_(ReadBackupKeyId(parts->config.backup_key_file)),
-      unscheduled_at_(parts->world.clock->SteadyNow()),
-      jobs_(parts),
-      target_watch_(parts),
-      tasks_(parts->executor(), "backup schedule") {}
-
-void BackupService::Start() {
-  tasks_.Spawn(KeepSchedule());
-  tasks_.Spawn(KeepRepairingMail(parts_));
-  tasks_.Spawn(target_watch_.Run());
+service::FindingCode CodeOfBackupFinding(const BackupFinding& finding) {
+  using enum service::FindingCode;
+  switch (finding.problem) {
+    case BackupProblem::kNoBackup:
+      return finding.is_warning ? kBackupMissing : kBackupPending;
+    case BackupProblem::kRunFailed:
+      return kBackupFailed;
+    case BackupProblem::kRunOverdue:
+      return kBackupOverdue;
+    case BackupProblem::kDrillFailed:
+      return kDrillFailed;
+    case BackupProblem::kDrillOverdue:
+      return kDrillOverdue;
+    case BackupProblem::kVerifyFailed:
+      return kBackupVerifyFailed;
+    case BackupProblem::kPaused:
+      return kBackupPaused;
+    case BackupProblem::kWrongNode:
+      return kBackupWrongNode;
+    case BackupProblem::kDamaged:
+      return finding.is_warning ? kBackupDamaged : kBackupFilesDamaged;
+  }
+  std::unreachable();
 }
 
-Task<void> BackupService::Stop() {
-  co_await tasks_.Stop();
-  co_await jobs_.Stop();
+}  // namespace
+
+BackupService::BackupService(World world)
+    : world_(std::move(world)),
+      restored_(ReadRestoredSite(*world_.config)),
+      unrecorded_run_(ReadLastBackupFile(*world_.config)),
+      key_id_(ReadBackupKeyId(world_.config->backup_key_file)),
+      unscheduled_at_(world_.clock->SteadyNow()),
+      jobs_({.executor = world_.executor,
+             .config = world_.config,
+             .clock = world_.clock,
+             .worker = world_.worker,
+             .program = world_.program,
+             .config_path = world_.config_path}),
+      target_watch_(this, world_.config),
+      damage_watch_({.config = world_.config,
+                     .clock = world_.clock,
+                     .volume = world_.volume,
+                     .log = world_.log,
+                     .backups = this}) {}
+
+std::vector<service::Job> BackupService::Jobs() {
+  return {target_watch_.ListingJob(),
+          damage_watch_.RepairJob(),
+          {.name = "backup schedule",
+           .retry_min = kAfterScheduleFailure,
+           .retry_max = kAfterScheduleFailure,
+           .run = [this] { return KeepSchedule(); }}};
+}
+
+void BackupService::AddFindings(service::Findings* findings) const {
+  std::ranges::move(target_watch_.Findings(), std::back_inserter(*findings));
+  for (const BackupFinding& one : Rules().Findings()) service::AddFinding(CodeOfBackupFinding(one), one.text, findings);
 }
 
 BackupRules BackupService::Rules() const {
   return RulesFor(
-      accounts::FindRow<BackupRecord>(parts_->mail->site_table(), BackupRecord::kKey).value_or(BackupRecord()));
+      accounts::FindRow<BackupRecord>(world_.mail->site_table(), BackupRecord::kKey).value_or(BackupRecord()));
 }
 
 Task<BackupRules> BackupService::CurrentRules() const {
   auto read = co_await async::WithDeadline(
-      accounts::ReadRow<BackupRecord>(parts_->mail.get(), std::string(BackupRecord::kKey)), kBackupPeerAnswersWithin);
+      accounts::ReadRow<BackupRecord>(world_.mail, std::string(BackupRecord::kKey)), kBackupPeerAnswersWithin);
   co_return read && *read ? RulesFor((*read)->value_or(BackupRecord())) : Rules();
 }
 
 std::uint32_t BackupService::ConfiguredTarget() const {
-  return HashOfTarget(parts_->config.backup_target, parts_->config.backup_s3_endpoint, key_id_);
+  return HashOfTarget(world_.config->backup_target, world_.config->backup_s3_endpoint, key_id_);
 }
 
 // The file can be replaced without a reload, and a reload can name another one while it is read.
 Task<Result<>> BackupService::RefreshKeyId() {
-  for (std::string path; path != parts_->config.backup_key_file;) {
-    path = parts_->config.backup_key_file;
-    ASSIGN_OR_CO_RETURN(key_id_, co_await parts_->file_worker.Run([path] { return ReadBackupKeyId(path); }));
+  for (std::string path; path != world_.config->backup_key_file;) {
+    path = world_.config->backup_key_file;
+    ASSIGN_OR_CO_RETURN(key_id_, co_await world_.worker->Run([path] { return ReadBackupKeyId(path); }));
   }
-  if (parts_->config.backup_key_file.empty()) key_id_.clear();
+  if (world_.config->backup_key_file.empty()) key_id_.clear();
   co_return Result<>();
 }
 
 BackupRules BackupService::RulesFor(BackupRecord record) const {
-  const NodeConfig& config = parts_->config;
+  const NodeConfig& config = *world_.config;
   BackupRules rules{.record = std::move(record),
-                    .clock = parts_->world.clock,
+                    .clock = world_.clock,
                     .target = ConfiguredTarget(),
                     .folder_node = FolderNode(),
                     .unrecorded_run = unrecorded_run_,
-                    .may_lack_data = parts_->join_gate->WasClosed() || ClusterLacksAccounts(*parts_)};
+                    .may_lack_data = world_.join_gate->WasClosed() || world_.lacks_accounts()};
   if (restored_) NoteRestore(*restored_, rules.target, &rules.record);
   if (rules.folder_node)
-    rules.has_folder_node = std::ranges::count(MembersOf(*parts_->cluster->member()), *rules.folder_node) > 0;
+    rules.has_folder_node = std::ranges::count(MembersOf(*world_.cluster->member()), *rules.folder_node) > 0;
   if (config.backup_target.empty() || config.backup_schedule.empty()) return rules;
-  rules.runs = Schedule::Parse(config.backup_schedule).value_or(Schedule());
-  rules.drills = Schedule::Parse(config.backup_drill_schedule).value_or(Schedule());
+  // Without `time_zone` the times are in UTC, because the machines of a cluster may have different zones.
+  const vobject::Zone zone = vobject::Zone::Named(config.time_zone).value_or(vobject::Zone());
+  rules.runs = Schedule::Parse(config.backup_schedule, zone).value_or(Schedule());
+  rules.drills = Schedule::Parse(config.backup_drill_schedule, zone).value_or(Schedule());
   rules.scheduled_for = std::chrono::floor<std::chrono::seconds>(rules.clock->SteadyNow() - unscheduled_at_);
   return rules;
 }
 
 // The lowest number is the node that was alone before the cluster, and it does not change with a failover.
 std::optional<std::uint32_t> BackupService::FolderNode() const {
-  const NodeConfig& config = parts_->config;
-  const cluster::member::Member* const member = parts_->cluster->member();
+  const NodeConfig& config = *world_.config;
+  const cluster::member::Member* const member = world_.cluster->member();
   if (member == nullptr || config.backup_target.empty() || backup::IsRemoteTarget(config.backup_target))
     return std::nullopt;
   if (config.backup_node != 0)
@@ -164,20 +201,23 @@ std::optional<std::uint32_t> BackupService::FolderNode() const {
 }
 
 bool BackupService::IsRunner() const {
-  if (parts_->replicas != nullptr && self() == 0) return false;
-  if (self() == 0 || backup::IsRemoteTarget(parts_->config.backup_target)) return parts_->accounts->IsCoordinator();
+  if (world_.has_replicas() && self() == 0) return false;
+  if (self() == 0 || backup::IsRemoteTarget(world_.config->backup_target)) return world_.is_coordinator();
   return FolderNode() == self();
 }
 
 std::uint32_t BackupService::self() const {
-  return parts_->cluster->member() == nullptr ? 0 : parts_->cluster->member()->self().value();
+  return world_.cluster->member() == nullptr ? 0 : world_.cluster->member()->self().value();
+}
+
+std::uint32_t BackupService::NodeOfTarget() const {
+  return FolderNode().value_or(self());
 }
 
 admin::Answer BackupService::AskNode(std::uint32_t node, std::string call, admin::Arguments arguments) const {
   if (node == self() || node == 0 || self() == 0)
-    co_return co_await parts_->commands->table()->Run(std::move(call), arguments.members(), arguments.caller());
-  auto answer =
-      co_await admin::RunAtNode(parts_->cluster.get(), raft::NodeId(node), std::move(call), std::move(arguments));
+    co_return co_await world_.commands->Run(std::move(call), arguments.members(), arguments.caller());
+  auto answer = co_await admin::RunAtNode(world_.cluster, raft::NodeId(node), std::move(call), std::move(arguments));
   if (answer || answer.error().code() != Errc::kClosed) co_return answer;
   co_return Error(Errc::kBusy, fmt::format("node {} does this work, but {}", node, answer.error().message()));
 }
@@ -192,9 +232,22 @@ admin::Answer BackupService::AskForJob(std::string id) const {
   co_return answer;
 }
 
+Task<service::Findings> BackupService::FindLostTarget() const {
+  const std::uint32_t node = NodeOfTarget();
+  if (node == self() || world_.config->backup_schedule.empty()) co_return target_watch_.Findings();
+  boost::json::object question;
+  question["without_space"] = true;
+  const auto answer = co_await async::WithDeadline(AskNode(node, "node.health", admin::Arguments(std::move(question))),
+                                                   kBackupPeerAnswersWithin);
+  if (!answer || !*answer) co_return service::Findings();
+  service::Findings findings = admin::ReadNodeFindings(**answer, node);
+  std::erase_if(findings,
+                [](const service::Finding& one) { return one.code != service::FindingCode::kBackupTargetLost; });
+  co_return findings;
+}
+
 Task<Result<>> BackupService::Change(RecordChange change) const {
-  return gateway::UpdateRecord<BackupRecord>(parts_->mail.get(), store::kSiteTableAccount,
-                                             std::string(BackupRecord::kKey),
+  return gateway::UpdateRecord<BackupRecord>(world_.mail, store::kSiteTableAccount, std::string(BackupRecord::kKey),
                                              [change = std::move(change)](std::optional<BackupRecord>& record) {
                                                return change(record ? &*record : &record.emplace());
                                              });
@@ -207,7 +260,7 @@ Task<Result<>> BackupService::Report(WorkOutcome outcome, pid_t process) {
   const std::uint32_t target = ConfiguredTarget();
   outcome.node = self();
   // A command reports only the target's name. One that has failed may not have got as far as the key.
-  const bool has_name = outcome.target == HashOfTarget(parts_->config.backup_target);
+  const bool has_name = outcome.target == HashOfTarget(world_.config->backup_target);
   const bool lacks_key = !key_id_.empty() && !outcome.is_encrypted && outcome.result != WorkResult::kFailed;
   if (outcome.target == kAnyTarget || (has_name && !lacks_key)) outcome.target = target;
   if (const BackupJobs::Job job = jobs_.FindByProcess(process)) {
@@ -216,7 +269,7 @@ Task<Result<>> BackupService::Report(WorkOutcome outcome, pid_t process) {
   }
   LogOutcome(outcome);
   // An empty node can join a cluster only while its log is empty too.
-  const bool is_empty = !parts_->accounts->HasUsedLog() && !(co_await HasAnyAccount(parts_)).value_or(true);
+  const bool is_empty = !world_.has_used_log() && !(co_await world_.has_any_account()).value_or(true);
   if (is_empty) {
     const bool is_good_run = outcome.kind == WorkKind::kRun && outcome.result == WorkResult::kOk;
     if (is_good_run) CO_RETURN_IF_ERROR(co_await ReportUnrecordedRun());
@@ -232,8 +285,8 @@ Task<Result<>> BackupService::Report(WorkOutcome outcome, pid_t process) {
 
 Task<Result<>> BackupService::ReportDamage(BackupDamage damage, bool is_encrypted) {
   CO_RETURN_IF_ERROR(co_await RefreshKeyId());
-  if (!parts_->config.backup_target.empty()) {
-    const bool is_configured = damage.target == HashOfTarget(parts_->config.backup_target);
+  if (!world_.config->backup_target.empty()) {
+    const bool is_configured = damage.target == HashOfTarget(world_.config->backup_target);
     if (!is_configured || is_encrypted == key_id_.empty()) co_return Result<>();
     damage.target = ConfiguredTarget();
   }
@@ -241,7 +294,7 @@ Task<Result<>> BackupService::ReportDamage(BackupDamage damage, bool is_encrypte
   BackupRecord changed = rules.record;
   changed.NoteDamage(damage);
   // An empty node must write nothing, or it could not join a cluster.
-  if (changed == rules.record || !parts_->accounts->HasUsedLog()) co_return Result<>();
+  if (changed == rules.record || !world_.has_used_log()) co_return Result<>();
   co_return co_await Change([&damage](BackupRecord* record) {
     record->NoteDamage(damage);
     return Result<>();
@@ -249,8 +302,8 @@ Task<Result<>> BackupService::ReportDamage(BackupDamage damage, bool is_encrypte
 }
 
 Task<Result<>> BackupService::ReportUnrecordedRun() {
-  unrecorded_run_ = std::chrono::floor<std::chrono::seconds>(parts_->world.clock->WallNow());
-  ASSIGN_OR_CO_RETURN(const Result<> written, co_await parts_->file_worker.Run([path = LastBackupPath(parts_->config)] {
+  unrecorded_run_ = std::chrono::floor<std::chrono::seconds>(world_.clock->WallNow());
+  ASSIGN_OR_CO_RETURN(const Result<> written, co_await world_.worker->Run([path = LastBackupPath(*world_.config)] {
     return base::ReplaceFile(path, "");
   }));
   co_return written;
@@ -295,7 +348,7 @@ Task<void> BackupService::FinishWork(WorkClaim claim, BackupJobs::Job job, WorkR
   outcome.began = claim.began;
   outcome.target = claim.target;
   outcome.seconds = static_cast<std::uint32_t>(
-      std::chrono::floor<std::chrono::seconds>(parts_->world.clock->SteadyNow() - job->steady_start).count());
+      std::chrono::floor<std::chrono::seconds>(world_.clock->SteadyNow() - job->steady_start).count());
   if (result != WorkResult::kOk) outcome.problem = job->Problem();
   LogOutcome(outcome);
   while (!co_await Release(claim, outcome) && !jobs_.is_stopping()) co_await async::Sleep(kAfterScheduleFailure);
@@ -314,24 +367,24 @@ Task<Result<>> BackupService::Release(WorkClaim claim, WorkOutcome outcome) {
 
 // --- The schedule ---
 
-Task<void> BackupService::KeepSchedule() {
-  for (;;) {
-    // What fails shows as an overdue backup if it lasts.
-    const Result<> done = co_await DoWhatIsDue();
-    if (!done) co_await async::Sleep(kAfterScheduleFailure);
-    co_await async::Sleep(kBetweenScheduleChecks);
-  }
+Task<Result<service::NextRun>> BackupService::KeepSchedule() {
+  const Result<> done = co_await DoWhatIsDue();
+  if (done) co_return service::NextRun::After(kBetweenScheduleChecks);
+  // The job has not failed if another node or a command was faster, or if the record has no leader.
+  if (done.error().code() == Errc::kExists || cluster::member::MayPass(done.error()))
+    co_return service::NextRun::After(kAfterScheduleFailure);
+  co_return Error(done.error());
 }
 
 Task<Result<>> BackupService::DoWhatIsDue() {
   if (restored_) CO_RETURN_IF_ERROR(co_await TakeOverRestore());
-  if (parts_->config.backup_schedule.empty()) unscheduled_at_ = parts_->world.clock->SteadyNow();
+  if (world_.config->backup_schedule.empty()) unscheduled_at_ = world_.clock->SteadyNow();
   // An empty node must write nothing, or it could not join a cluster.
-  const bool may_be_empty = parts_->replicas == nullptr && parts_->join_gate->WasClosed();
-  if (parts_->config.backup_target.empty() || may_be_empty) co_return Result<>();
-  if (parts_->shared_config) co_await parts_->shared_config->AwaitInForce();
+  const bool may_be_empty = !world_.has_replicas() && world_.join_gate->WasClosed();
+  if (world_.config->backup_target.empty() || may_be_empty) co_return Result<>();
+  if (world_.shared_config != nullptr) co_await world_.shared_config->AwaitInForce();
   CO_RETURN_IF_ERROR(co_await RefreshKeyId());
-  if (parts_->accounts->IsCoordinator()) CO_RETURN_IF_ERROR(co_await ReportNewProblems(Rules()));
+  if (world_.is_coordinator()) CO_RETURN_IF_ERROR(co_await ReportNewProblems(Rules()));
   const BackupRules rules = Rules();
   if (!rules.record.claim) silent_since_.reset();
   if (!IsRunner()) co_return Result<>();
@@ -347,12 +400,12 @@ Task<Result<>> BackupService::TakeOverRestore() {
     return Result<>();
   }));
   restored_.reset();
-  co_return co_await parts_->file_worker.Run([config = parts_->config] { RemoveRestoredSite(config); });
+  co_return co_await world_.worker->Run([config = *world_.config] { RemoveRestoredSite(config); });
 }
 
 Task<Result<>> BackupService::ReleaseIfAbandoned(WorkClaim claim) {
   const Result<boost::json::object> job = co_await AskForJob(claim.job);
-  const base::SteadyTime now = parts_->world.clock->SteadyNow();
+  const base::SteadyTime now = world_.clock->SteadyNow();
   if (job || accounts::IsNotFound(job)) {
     silent_since_.reset();
     // One that has ended has released its claim, and this node's replica is behind.

@@ -1,6 +1,5 @@
 #include "node/backup/damage_commands.h"
 
-#include <chrono>
 #include <optional>
 #include <string>
 #include <utility>
@@ -9,8 +8,6 @@
 #include <boost/json/array.hpp>
 
 #include "admin/operations/node_backup.h"
-#include "async/deadline.h"
-#include "base/log.h"
 #include "base/text.h"
 #include "node/backup/backup_service.h"
 #include "node/cluster/cluster.h"
@@ -26,14 +23,8 @@ namespace op = admin::op;
 using admin::Answer;
 using base::Errc;
 using base::Error;
-using base::Result;
 
 constexpr std::uint64_t kRepairedMailBytesMax = 1u << 30;
-constexpr std::chrono::seconds kBetweenLooksForDamage{1};
-// Damage is found in bursts, as clients and the scrub come to its neighbours. One job then repairs all of it.
-constexpr std::chrono::seconds kRepairBeginsAfter{15};
-constexpr std::chrono::hours kFailedRepairIsRepeatedAfter{1};
-constexpr int kBusyRepairsMax = 20;
 
 Answer RecordBackupDamage(Node::Parts* parts, op::VolumeBackupDamage request) {
   CO_RETURN_IF_ERROR(CheckMayBackUp(request.caller()));
@@ -93,15 +84,6 @@ Answer RunRepairJob(Node::Parts* parts, op::VolumeRunRepair /*request*/) {
   co_return json::object();
 }
 
-// Only one node of a cluster has the folder, so that one runs the job for all.
-async::Task<Result<>> RepairFromTarget(Node::Parts* parts) {
-  ASSIGN_OR_CO_RETURN(const replog::DamagedMailPage page, co_await replog::FindDamagedMail(parts->log.get(), 0));
-  if (page.records.empty() && page.next == 0) co_return Result<>();
-  const std::uint32_t node = parts->backups->Rules().folder_node.value_or(parts->backups->self());
-  CO_RETURN_IF_ERROR(co_await parts->backups->AskNode(node, "volume.run_repair", admin::Arguments(json::object())));
-  co_return Result<>();
-}
-
 }  // namespace
 
 void AddDamageCommands(Node::Parts* parts) {
@@ -111,28 +93,6 @@ void AddDamageCommands(Node::Parts* parts) {
   AddBackupStep(ListDamagedMail, parts);
   AddBackupStep(RepairMailFromCopy, parts);
   AddBackupStep(RunRepairJob, parts);
-}
-
-async::Task<void> KeepRepairingMail(Node::Parts* parts) {
-  std::uint64_t records_left = 0;  // The last attempt could not repair so many.
-  base::SteadyTime repeat_at;
-  for (int busy_count = 0;;) {
-    co_await async::Sleep(kBetweenLooksForDamage);
-    const std::uint64_t lost = parts->config.backup_target.empty() ? 0 : parts->volume->Scrub().lost_records;
-    // Looking for the mail reads the damaged records again, so old damage waits for its turn.
-    if (lost == 0 || (lost == records_left && parts->world.clock->SteadyNow() < repeat_at)) continue;
-    co_await async::Sleep(kRepairBeginsAfter);
-    const Result<> repaired = co_await RepairFromTarget(parts);
-    // The node with the folder may be away, or run a job for another node that has passed this one already.
-    if (!repaired && repaired.error().code() == Errc::kBusy && ++busy_count < kBusyRepairsMax) continue;
-    busy_count = 0;
-    if (!repaired) {
-      base::LogError("backup_repair_failed",
-                     {{"why", repaired.error().message()}, {"do", "run `posthorn backup repair`"}});
-    }
-    records_left = parts->volume->Scrub().lost_records;
-    repeat_at = parts->world.clock->SteadyNow() + kFailedRepairIsRepeatedAfter;
-  }
 }
 
 }  // namespace node

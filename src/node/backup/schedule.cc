@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <optional>
 #include <ranges>
+#include <utility>
 
 #include "base/check.h"
 #include "mail/ascii.h"
@@ -24,8 +25,9 @@ std::optional<int> ScheduleNumberBelow(int limit, std::string_view digits) {
 
 }  // namespace
 
-base::Result<Schedule> Schedule::Parse(std::string_view text) {
+base::Result<Schedule> Schedule::Parse(std::string_view text, vobject::Zone zone) {
   Schedule schedule;
+  schedule.zone_ = std::move(zone);
   for (const auto entry : std::views::split(mail::Trim(text), ',')) {
     RETURN_IF_ERROR(schedule.Add(mail::Trim(std::string_view(entry.begin(), entry.end()))));
   }
@@ -48,15 +50,22 @@ base::Result<> Schedule::Add(std::string_view entry) {
   }
   if (times_.size() > count_before) return {};
   return base::Error(base::Errc::kInvalid,
-                     R"(must be UTC times such as "03:30", "*:15" or "Sun 03:30", separated by commas)");
+                     R"(must be times such as "03:30", "*:15" or "Sun 03:30", separated by commas)");
 }
 
 base::WallTime Schedule::NextAfter(base::WallTime time) const {
   CHECK(!is_empty());
-  const std::chrono::sys_days day = std::chrono::floor<std::chrono::days>(time);
-  const std::chrono::sys_days monday = day - (std::chrono::weekday(day) - std::chrono::Monday);
-  const auto next = std::ranges::upper_bound(times_, std::chrono::floor<std::chrono::minutes>(time - monday));
-  return monday + (next == times_.end() ? times_.front() + std::chrono::weeks(1) : *next);
+  const vobject::LocalTime local = zone_.ToLocal(std::chrono::floor<std::chrono::seconds>(time));
+  const std::chrono::local_days day = std::chrono::floor<std::chrono::days>(local);
+  std::chrono::local_days monday = day - (std::chrono::weekday(day) - std::chrono::Monday);
+  for (;; monday += std::chrono::weeks(1)) {
+    for (const std::chrono::minutes since_monday : times_) {
+      if (monday + since_monday <= local) continue;
+      // In an hour that occurs twice, a later local time may have passed already.
+      const base::WallTime next = zone_.ToUtc(monday + since_monday);
+      if (next > time) return next;
+    }
+  }
 }
 
 std::chrono::minutes Schedule::LongestGap() const {

@@ -31,6 +31,30 @@ TEST(Schedule, GivesTheNextTimeAndTheLongestGap) {
   }
 }
 
+TEST(Schedule, FollowsItsZoneThroughBothChangesOfTheClocks) {
+  // At these times Berlin's clocks go from 02:00 to 03:00, and from 03:00 back to 02:00.
+  constexpr base::WallTime kSummerBegins = std::chrono::sys_days(2027y / 3 / 28) + 1h;
+  constexpr base::WallTime kSummerEnds = std::chrono::sys_days(2027y / 10 / 31) + 1h;
+  const struct {
+    const char* text;
+    base::WallTime after;
+    base::WallTime next;
+  } cases[] = {{"03:30", kFridayNoon, kFridayNoon + 14h + 30min},
+               {"Mon 00:30", kFridayNoon, kFridayNoon + 59h + 30min},
+               {"03:30", kSummerBegins + 12h, kSummerBegins + 24h + 30min},
+               {"02:30", kSummerBegins - 12h, kSummerBegins + 30min},
+               {"02:30", kSummerBegins + 30min, kSummerBegins + 23h + 30min},
+               {"02:30", kSummerEnds - 12h, kSummerEnds - 30min},
+               {"02:30", kSummerEnds - 30min, kSummerEnds + 24h + 30min},
+               {"02:30", kSummerEnds + 10min, kSummerEnds + 24h + 30min}};
+  const vobject::Zone berlin = vobject::Zone::Named("Europe/Berlin").value_or(vobject::Zone());
+  for (const auto& [text, after, next] : cases) {
+    const base::Result<Schedule> schedule = Schedule::Parse(text, berlin);
+    ASSERT_TRUE(schedule) << text;
+    EXPECT_EQ(base::SecondsOf(schedule->NextAfter(after)), base::SecondsOf(next)) << text;
+  }
+}
+
 TEST(Schedule, RefusesWhatIsNoTime) {
   EXPECT_TRUE(Schedule::Parse(" ")->is_empty());
   for (const char* const text : {"3", "3 am", "24:00", "03:60", "03:3", "03:30,", "*:*", ":30", "Sunday 03:30", "Sun",

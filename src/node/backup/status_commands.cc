@@ -65,12 +65,15 @@ Answer ShowBackupState(Node::Parts* parts) {
   state["target"] = JsonText(config.backup_target);
   state["schedule"] = JsonText(rules.runs.is_empty() ? "" : config.backup_schedule);
   state["drill_schedule"] = JsonText(rules.drills.is_empty() ? "" : config.backup_drill_schedule);
+  if (!config.time_zone.empty()) state["time_zone"] = JsonText(config.time_zone);
   state["is_encrypted"] = !config.backup_key_file.empty();
   state["is_paused"] = rules.record.is_paused;
   if (rules.folder_node) state["node"] = *rules.folder_node;
   PutBackupTime("next_backup", rules.NextTime(WorkKind::kRun), &state);
   PutBackupTime("next_drill", rules.NextTime(WorkKind::kDrill), &state);
   json::array problems;
+  for (const service::Finding& lost : co_await parts->backups->FindLostTarget())
+    problems.push_back(json::object{{"problem", "target_lost"}, {"text", JsonText(lost.detail)}, {"is_warning", true}});
   for (const BackupFinding& one : rules.Findings()) {
     problems.push_back(json::object{{"problem", kBackupProblemNames.at(static_cast<std::size_t>(one.problem))},
                                     {"text", JsonText(one.text)},
@@ -130,31 +133,6 @@ Answer RecordBackupOutcome(Node::Parts* parts, op::VolumeBackupOutcome request) 
   co_return json::object();
 }
 
-admin::FindingCode CodeOfBackupFinding(const BackupFinding& finding) {
-  using enum admin::FindingCode;
-  switch (finding.problem) {
-    case BackupProblem::kNoBackup:
-      return finding.is_warning ? kBackupMissing : kBackupPending;
-    case BackupProblem::kRunFailed:
-      return kBackupFailed;
-    case BackupProblem::kRunOverdue:
-      return kBackupOverdue;
-    case BackupProblem::kDrillFailed:
-      return kDrillFailed;
-    case BackupProblem::kDrillOverdue:
-      return kDrillOverdue;
-    case BackupProblem::kVerifyFailed:
-      return kBackupVerifyFailed;
-    case BackupProblem::kPaused:
-      return kBackupPaused;
-    case BackupProblem::kWrongNode:
-      return kBackupWrongNode;
-    case BackupProblem::kDamaged:
-      return finding.is_warning ? kBackupDamaged : kBackupFilesDamaged;
-  }
-  std::unreachable();
-}
-
 }  // namespace
 
 void AddBackupStatusCommands(Node::Parts* parts) {
@@ -165,13 +143,6 @@ void AddBackupStatusCommands(Node::Parts* parts) {
   table->Add<op::BackupJob>(ShowBackupJob, parts);
   table->Add<op::NodeBackupJob>(ShowBackupJobHere, parts);
   table->Add<op::VolumeBackupOutcome>(RecordBackupOutcome, parts);
-}
-
-admin::Findings FindingsOfBackups(const Node::Parts& parts) {
-  admin::Findings findings = parts.backups->target_watch().Findings();
-  for (const BackupFinding& one : parts.backups->Rules().Findings())
-    admin::AddFinding(CodeOfBackupFinding(one), one.text, &findings);
-  return findings;
 }
 
 json::object BackupTimes(const Node::Parts& parts) {
@@ -200,7 +171,7 @@ json::object JobJson(const BackupJob& job) {
 Answer AskNodeOfTarget(Node::Parts* parts, std::string call, admin::Arguments arguments) {
   if (parts->config.backup_target.empty())
     co_return base::Error(base::Errc::kNotFound, "no target is configured: set backup.target, and reload");
-  const std::uint32_t node = parts->backups->Rules().folder_node.value_or(parts->backups->self());
+  const std::uint32_t node = parts->backups->NodeOfTarget();
   co_return co_await parts->backups->AskNode(node, std::move(call), std::move(arguments));
 }
 

@@ -6,7 +6,6 @@
 #include <boost/json/object.hpp>
 
 #include "admin/control/command_table.h"
-#include "admin/findings/finding.h"
 #include "node/backup/backup_jobs.h"
 #include "node/node.h"
 
@@ -15,7 +14,6 @@ namespace node {
 void AddBackupStatusCommands(Node::Parts* parts);
 
 // For `status` and `cluster status`, from memory.
-admin::Findings FindingsOfBackups(const Node::Parts& parts);
 boost::json::object BackupTimes(const Node::Parts& parts);
 
 // As op::kBackupJob.

@@ -172,6 +172,26 @@ void AddClusterMetrics(Node::Parts* parts) {
                              [parts] { return static_cast<double>(OwnDifferences(*parts).size()); });
 }
 
+void MakeQueueRunner(Node::Parts* parts) {
+  const auto site_values = [parts] {
+    return QueueRunner::SiteValues{.config = parts->shared_config.get(),
+                                   .signing_keys = parts->signing_keys.get(),
+                                   .forwarding = parts->forwarding.get(),
+                                   .held_mail = parts->held_mail.get()};
+  };
+  parts->queue_runner =
+      std::make_unique<QueueRunner>(QueueRunner::World{.clock = parts->world.clock,
+                                                       .queue = parts->queue.get(),
+                                                       .router = parts->router.get(),
+                                                       .next_hops = &parts->next_hops,
+                                                       .own_node = [parts] { return parts->replicas->node(); },
+                                                       .member = [parts] { return parts->cluster->member(); },
+                                                       .is_coordinator = [parts] { return parts->IsCoordinator(); },
+                                                       .is_taking_over = [parts] { return parts->begins_service; },
+                                                       .site_values = site_values});
+  parts->services.Add(service::Phase::kQueueRunner, parts->queue_runner.get());
+}
+
 }  // namespace
 
 fs::path RaftEnginePath() {
@@ -202,6 +222,7 @@ void MakeJoinGate(Node::Parts* parts) {
       .is_confirmed = std::bind_front(HasAnyAccount, parts),
       .why = "this node has no account and is in no cluster, so it defers all mail and logins: run `posthorn cluster "
              "join`, or `posthorn cluster init` on the first node of a new cluster"}));
+  parts->services.Add(service::Phase::kSiteWork, parts->join_gate.get());
 }
 
 void MakeCluster(Node::Parts* parts) {
@@ -223,14 +244,15 @@ void MakeCluster(Node::Parts* parts) {
             return parts->listeners->Take(client.protocol, descriptor, client.address);
           },
       .lost_after = config.cluster_lost_after};
-  if (parts->router != nullptr) parts->queue_runner = std::make_unique<QueueRunner>(parts);
+  if (parts->router != nullptr) MakeQueueRunner(parts);
   AddHosting(parts, &world);
   parts->cluster = std::make_unique<cluster::member::Cluster>(std::move(world));
   AddClusterMetrics(parts);
   // A node alone asks nobody for each connection. One that belongs to a cluster always does.
   if (!MayHavePartInCluster(config)) return;
   parts->listeners->SetPassOn(std::bind_front(PassOn, parts));
-  parts->restored_cluster = std::make_unique<RestoredCluster>(parts->executor(), parts->cluster.get(), config);
+  parts->restored_cluster = std::make_unique<RestoredCluster>(parts->cluster.get(), config);
+  parts->services.Add(service::Phase::kSiteWork, parts->restored_cluster.get());
   parts->shared_config = std::make_unique<SharedConfig>(
       SharedConfigWorld{.executor = parts->executor(),
                         .cluster = parts->cluster.get(),
@@ -241,6 +263,7 @@ void MakeCluster(Node::Parts* parts) {
                               return parts->reloader.Check(CompareConfigs(parts->config, next).effective);
                             }},
       config);
+  parts->services.Add(service::Phase::kSiteWork, parts->shared_config.get());
 }
 
 base::Result<> OpenCluster(Node::Parts* parts) {
@@ -252,27 +275,24 @@ base::Result<> OpenCluster(Node::Parts* parts) {
        .is_for_nodes = true});
 }
 
-admin::Findings FindingsOfMember(const Node::Parts& parts) {
-  using enum admin::FindingCode;
-  admin::Findings findings;
+service::Findings FindingsOfMember(const Node::Parts& parts) {
+  using enum service::FindingCode;
+  service::Findings findings;
   if (const cluster::member::Member* const member = parts.cluster->member())
-    admin::AddFindings(kNodeCloned, member->links().WarningsOfClones(), &findings);
+    service::AddFindings(kNodeCloned, member->links().WarningsOfClones(), &findings);
   if (TakesAsFront(parts) && !TakesAsFront(parts, "pop3")) {
-    admin::AddFinding(
+    service::AddFinding(
         kUidlFormatDiffers,
         "pop3.uidl_format differs from the coordinator's, so POP3 clients will download all mail again after a "
         "failover to this node; make it the same on all nodes, and restart",
         &findings);
   }
-  if (parts.shared_config != nullptr) {
-    admin::AddFindings(kClusterStateDiffers, parts.restored_cluster->mismatches(), &findings);
-    admin::AddFindings(kClusterStateDiffers, parts.shared_config->Troubles(), &findings);
-  }
   if (parts.cluster->PassesOn()) {
-    admin::AddFinding(kNodeRole,
-                      TakesAsFront(parts) ? "this node serves its clients itself, while another node is the coordinator"
-                                          : "this node proxies its clients to the coordinator",
-                      &findings);
+    service::AddFinding(kNodeRole,
+                        TakesAsFront(parts)
+                            ? "this node serves its clients itself, while another node is the coordinator"
+                            : "this node proxies its clients to the coordinator",
+                        &findings);
   }
   return findings;
 }

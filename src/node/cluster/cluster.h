@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "admin/cluster/cluster_commands.h"
-#include "admin/findings/finding.h"
 #include "base/result.h"
 #include "node/node.h"
+#include "service/finding.h"
 
 namespace node {
 
@@ -26,7 +26,7 @@ void MakeCluster(Node::Parts* parts);
 // Opens `cluster.listen`.
 base::Result<> OpenCluster(Node::Parts* parts);
 // Returns what only this node knows about its place in the cluster.
-admin::Findings FindingsOfMember(const Node::Parts& parts);
+service::Findings FindingsOfMember(const Node::Parts& parts);
 // The shared keys in which this node's files differ from the cluster's configuration.
 std::vector<std::string> OwnDifferences(const Node::Parts& parts);
 admin::ClusterConfig ClusterConfigOf(Node::Parts* parts);

@@ -100,6 +100,7 @@ void MakeHome(Node::Parts* parts) {
           [parts](mail::Address address) { return parts->held_mail->releases()->Check(std::move(address)); },
       .original_sender = [parts](const mail::Address& address) { return parts->forwarding->OriginalSender(address); },
       .other_nodes = std::bind_front(CountOtherNodes, parts)});
+  parts->services.Add(service::Phase::kEntrances, parts->home.get());
   parts->cluster->SetTalker(cluster::member::kFrontProtocol, [parts](std::shared_ptr<PeerSession> session) {
     return parts->home->Serve(std::move(session));
   });
@@ -120,15 +121,18 @@ void AskHomeInstead(Node::Parts* parts, std::function<Task<Answer>(mail::Address
 // Only the coordinator learns, and tells the others what it has learned.
 class FarLabels final : public filter::Labels {
  public:
-  explicit FarLabels(Node::Parts* parts) : parts_(parts) {}
+  FarLabels(const cluster::member::Cluster* cluster, filter::Labels* own, front::Front* front)
+      : cluster_(cluster), own_(own), front_(front) {}
 
   void Add(filter::LabelledMails mails) override {
-    if (!parts_->cluster->PassesOn()) return parts_->implicit_labels->Add(std::move(mails));
-    parts_->front->Tell(front::word::Labelled{std::move(mails)});
+    if (!cluster_->PassesOn()) return own_->Add(std::move(mails));
+    front_->Tell(front::word::Labelled{std::move(mails)});
   }
 
  private:
-  Node::Parts* const parts_;
+  const cluster::member::Cluster* const cluster_;
+  filter::Labels* const own_;
+  front::Front* const front_;
 };
 
 void LetSessionsUseFront(Node::Parts* parts) {
@@ -136,7 +140,8 @@ void LetSessionsUseFront(Node::Parts* parts) {
   AskHomeInstead(parts, &services.check_release, &front::Front::CheckRelease);
   AskHomeInstead(parts, &services.original_sender, &front::Front::OriginalSender);
   if (parts->teacher == nullptr) return;
-  parts->far_labels = std::make_unique<FarLabels>(parts);
+  parts->far_labels =
+      std::make_unique<FarLabels>(parts->cluster.get(), parts->implicit_labels.get(), parts->front.get());
   parts->imap_services.mail.labels = parts->far_labels.get();
 }
 
@@ -175,6 +180,7 @@ void MakeFront(Node::Parts* parts) {
       .end_readers = [parts] { return parts->listeners->CloseSessions(IsOfReaders); },
       .keep_scram_secret = std::bind_front(KeepScramSecret, parts),
       .on_spam = [parts](std::string_view mail) { parts->campaigns->sweeper()->SeeSpam(mail); }});
+  parts->services.Add(service::Phase::kEntrances, parts->front.get());
 }
 
 }  // namespace

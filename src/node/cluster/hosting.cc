@@ -140,7 +140,13 @@ cluster::member::Hosting HostingOf(Node::Parts* parts) {
       .count_attempts = [parts] { return parts->queue->CountClaimed(); },
       .attempts = [parts](replog::PartitionId partition,
                           replog::Index mail) { return IsAttempted(*parts, {partition, mail}); }};
-  hosting.load = [meter = std::make_shared<LoadMeter>(parts)] { return meter->Read(); };
+  const LoadMeter::World measured{.clock = parts->world.clock,
+                                  .log = parts->log.get(),
+                                  .volume = parts->volume.get(),
+                                  .growth = parts->volume_growth.get(),
+                                  .load_watch = parts->load_watch.get(),
+                                  .listeners = parts->listeners.get()};
+  hosting.load = [meter = std::make_shared<LoadMeter>(measured)] { return meter->Read(); };
   hosting.is_ill = [parts, until = base::SteadyTime()]() mutable {
     const base::SteadyTime now = parts->world.clock->SteadyNow();
     if (parts->store->index_failure() || MustYieldForSpace(*parts)) {

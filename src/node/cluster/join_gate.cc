@@ -3,14 +3,20 @@
 #include <chrono>
 #include <utility>
 
-#include "async/deadline.h"
 #include "async/hop.h"
 #include "base/log.h"
 
 namespace node {
 namespace {
 
+// Nothing tells the gate that the operator has deleted the mark of a new volume, so a closed gate polls.
 constexpr std::chrono::seconds kJoinGateInterval{1};
+
+service::FindingCode CodeOfClosedGate(JoinGate::Reason reason) {
+  using enum service::FindingCode;
+  if (reason == JoinGate::Reason::kNotInCluster) return kAwaitsJoin;
+  return reason == JoinGate::Reason::kNoAccount ? kDataMissing : kDataUnconfirmed;
+}
 
 }  // namespace
 
@@ -21,8 +27,17 @@ JoinGate::JoinGate(World world)
       share_(std::move(world.share)),
       reason_(world.reason),
       why_(std::move(world.why)),
-      was_closed_(reason() != Reason::kNotInCluster || may_join_()),
-      tasks_(executor_, "join gate") {}
+      was_closed_(reason() != Reason::kNotInCluster || may_join_()) {}
+
+std::vector<service::Job> JoinGate::Jobs() {
+  return {{.name = "join gate", .retry_min = kJoinGateInterval, .retry_max = kJoinGateInterval, .run = [this] {
+             return RefreshAndShare();
+           }}};
+}
+
+void JoinGate::AddFindings(service::Findings* findings) const {
+  if (WasClosed()) service::AddFinding(CodeOfClosedGate(reason()), why(), findings);
+}
 
 async::Task<bool> JoinGate::IsClosed() {
   if (!MayBeClosed()) co_return false;
@@ -43,22 +58,18 @@ void JoinGate::Change(Reason reason, std::string why) {
   reason_ = reason;
 }
 
-async::Task<void> JoinGate::Watch() {
-  for (bool is_logged = false;;) {
-    const bool is_closed = co_await Refresh();
-    const bool is_news = !std::exchange(is_logged, is_closed) && is_closed;
-    if (is_news && reason() == Reason::kNotInCluster) {
-      base::LogWarning("cluster_awaits_join", {{"why", why()}});
-    } else if (is_news) {
-      base::LogWarning("volume_empty", {{"why", why()}});
-    }
-    // A session may open the gate while the cluster is being told that it is closed.
-    const bool is_open = !Applies();
-    base::Result<> shared;
-    if (share_) shared = co_await share_();
-    if (is_open && shared) co_return;
-    co_await async::Sleep(kJoinGateInterval);
+async::Task<base::Result<service::NextRun>> JoinGate::RefreshAndShare() {
+  const bool is_closed = co_await Refresh();
+  const bool is_news = !std::exchange(is_logged_, is_closed) && is_closed;
+  if (is_news && reason() == Reason::kNotInCluster) {
+    base::LogWarning("cluster_awaits_join", {{"why", why()}});
+  } else if (is_news) {
+    base::LogWarning("volume_empty", {{"why", why()}});
   }
+  // A session may open the gate while the cluster is being told that it is closed.
+  const bool is_open = !Applies();
+  if (share_) CO_RETURN_IF_ERROR(co_await share_());
+  co_return is_open ? service::NextRun::WhenWoken() : service::NextRun::After(kJoinGateInterval);
 }
 
 async::Task<bool> JoinGate::Refresh() {

@@ -6,19 +6,21 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "async/asio.h"
-#include "async/task_group.h"
 #include "base/guarded.h"
 #include "base/result.h"
+#include "service/finding.h"
+#include "service/service.h"
 
 namespace node {
 
 // A node that has lost its disk, or whose disk is not mounted, looks like a new one while the DNS still names it. It
 // would bounce valid mail. The gate is closed until something shows that the node is really new.
 //
-// Thread: the node's shard, unless a call says otherwise. Stop() before destruction.
-class JoinGate {
+// Thread: the node's shard, unless a call says otherwise.
+class JoinGate final : public service::Service {
  public:
   enum class Reason : std::uint8_t {
     // It has `cluster.listen`, no cluster and no account. It defers all mail, which would keep it from joining.
@@ -43,8 +45,8 @@ class JoinGate {
 
   explicit JoinGate(World world);
 
-  void Start() { tasks_.Spawn(Watch()); }
-  async::Task<void> Stop() { return tasks_.Stop(); }
+  std::vector<service::Job> Jobs() override;
+  void AddFindings(service::Findings* findings) const override;
 
   // From any thread, without I/O. False: the gate is open. True: it was closed up to a second ago.
   bool MayBeClosed() const { return was_closed_.load(std::memory_order_relaxed); }
@@ -64,7 +66,7 @@ class JoinGate {
  private:
   // Once false, it stays so.
   bool Applies() const { return reason() == Reason::kNotInCluster ? may_join_() : MayBeClosed(); }
-  async::Task<void> Watch();
+  async::Task<base::Result<service::NextRun>> RefreshAndShare();
   async::Task<bool> Refresh();
 
   const async::Executor executor_;
@@ -74,7 +76,7 @@ class JoinGate {
   std::atomic<Reason> reason_;
   mutable base::Guarded<std::string> why_;
   std::atomic<bool> was_closed_;
-  async::TaskGroup tasks_;
+  bool is_logged_ = false;  // The log has said that the gate is closed.
 };
 
 }  // namespace node

@@ -141,6 +141,7 @@ void MakePeers(Node::Parts* parts, front::Parts lent) {
                                                          .reach = reach,
                                                          .may_own = std::bind_front(MayOwnMails, parts),
                                                          .on_lost_link = [parts] { parts->front->NoteLostLink(); }});
+  parts->services.Add(service::Phase::kEntrances, parts->peers.get());
   parts->cluster->SetTalker(cluster::member::kOwnerProtocol,
                             [parts](std::shared_ptr<cluster::member::PeerSession> session) {
                               return parts->peers->Serve(std::move(session));

@@ -10,13 +10,14 @@
 
 #include <fmt/format.h>
 
-#include "async/deadline.h"
 #include "base/log.h"
 #include "base/replace_file.h"
 #include "cluster/member/member.h"
 
 namespace node {
 namespace {
+
+constexpr std::chrono::milliseconds kRestoredLookEvery{500};
 
 std::string RestoreMarkPath(const NodeConfig& config) {
   return config.data_folder + "/cluster-restored";
@@ -37,30 +38,46 @@ bool IsMarkedRestoredWithCluster(const NodeConfig& config) {
   return std::filesystem::exists(RestoreMarkPath(config), failed);
 }
 
-RestoredCluster::RestoredCluster(const async::Executor& executor, cluster::member::Cluster* cluster,
-                                 const NodeConfig& config)
-    : cluster_(cluster), mark_path_(RestoreMarkPath(config)), tasks_(executor, "restored cluster") {}
+RestoredCluster::RestoredCluster(cluster::member::Cluster* cluster, const NodeConfig& config)
+    : cluster_(cluster), mark_path_(RestoreMarkPath(config)) {}
 
 void RestoredCluster::Start() {
   std::error_code failed;
-  if (!std::filesystem::exists(mark_path_, failed)) return;
+  is_marked_ = std::filesystem::exists(mark_path_, failed);
+  if (!is_marked_) return;
   std::ifstream mark(mark_path_);
   std::getline(mark, options_);
   base::LogInfo("cluster_restoring",
                 {{"note", "the cluster begins to serve when all its nodes are restored and running"},
                  {"do", "if a node will not come back, run `posthorn cluster force`"}});
-  tasks_.Spawn(Watch());
 }
 
-async::Task<void> RestoredCluster::Watch() {
-  constexpr std::chrono::milliseconds kLookEvery{500};
-  while (!co_await Look()) co_await async::Sleep(kLookEvery);
+std::vector<service::Job> RestoredCluster::Jobs() {
+  if (!is_marked_) return {};
+  const auto log_failure = [](const base::Error& error) {
+    base::LogError("cluster_force_failed", {{"why", error.message()}, {"note", "it will be retried"}});
+  };
+  return {{.name = "restored cluster",
+           .retry_min = kRestoredLookEvery,
+           .retry_max = kRestoredLookEvery,
+           .log_failure = log_failure,
+           .run = [this] { return FormQuorum(); }}};
+}
+
+void RestoredCluster::AddFindings(service::Findings* findings) const {
+  service::AddFindings(service::FindingCode::kClusterStateDiffers, mismatches_, findings);
+}
+
+async::Task<base::Result<service::NextRun>> RestoredCluster::FormQuorum() {
+  ASSIGN_OR_CO_RETURN(const bool has_coordinator, co_await Look());
+  if (!has_coordinator) co_return service::NextRun::After(kRestoredLookEvery);
   mismatches_.clear();
   std::error_code failed;
   std::filesystem::remove(mark_path_, failed);
+  co_return service::NextRun::WhenWoken();
 }
 
-async::Task<bool> RestoredCluster::Look() {
+async::Task<base::Result<bool>> RestoredCluster::Look() {
   cluster::member::Member* const member = cluster_->member();
   if (member == nullptr || member->copies() == nullptr) co_return false;
   if (member->Home() != raft::NodeId()) co_return true;
@@ -72,10 +89,7 @@ async::Task<bool> RestoredCluster::Look() {
   const bool is_to_force = is_first && co_await member->NeedsForce();
   FindMismatches(*member, is_to_force);
   if (!is_to_force || !mismatches_.empty()) co_return false;
-  const base::Result<> forced = co_await member->Force(cluster::member::Member::ForceMode::kRestored);
-  if (!forced && std::exchange(last_error_, forced.error().message()) != last_error_) {
-    base::LogError("cluster_force_failed", {{"why", last_error_}, {"note", "it will be retried"}});
-  }
+  CO_RETURN_IF_ERROR(co_await member->Force(cluster::member::Member::ForceMode::kRestored));
   co_return false;
 }
 

@@ -6,10 +6,11 @@
 #include <vector>
 
 #include "async/asio.h"
-#include "async/task_group.h"
 #include "base/result.h"
 #include "cluster/member/cluster.h"
 #include "node/config/config.h"
+#include "service/finding.h"
+#include "service/service.h"
 
 namespace node {
 
@@ -20,29 +21,27 @@ bool IsMarkedRestoredWithCluster(const NodeConfig& config);
 
 // Does nothing on a node without that mark, and removes it when the cluster has a coordinator.
 //
-// Thread: the engine's. Borrows the cluster. Stop() before destruction.
-class RestoredCluster {
+// Thread: the engine's. Borrows the cluster.
+class RestoredCluster final : public service::Service {
  public:
-  RestoredCluster(const async::Executor& executor, cluster::member::Cluster* cluster, const NodeConfig& config);
+  RestoredCluster(cluster::member::Cluster* cluster, const NodeConfig& config);
 
-  void Start();
-  async::Task<void> Stop() { return tasks_.Stop(); }
-
-  // A sentence for each node that keeps the cluster from forming because it was not restored like this one.
-  const std::vector<std::string>& mismatches() const { return mismatches_; }
+  void Start() override;
+  std::vector<service::Job> Jobs() override;
+  // Names each node that keeps the cluster from forming because it was not restored like this one.
+  void AddFindings(service::Findings* findings) const override;
 
  private:
-  async::Task<void> Watch();
-  // False: the cluster has no coordinator yet.
-  async::Task<bool> Look();
+  async::Task<base::Result<service::NextRun>> FormQuorum();
+  // False: the cluster has no coordinator yet. Errors: those of Member::Force().
+  async::Task<base::Result<bool>> Look();
   void FindMismatches(const cluster::member::Member& member, bool is_about_to_force);
 
   cluster::member::Cluster* const cluster_;
   const std::string mark_path_;
+  bool is_marked_ = false;
   std::string options_;
   std::vector<std::string> mismatches_;
-  std::string last_error_;
-  async::TaskGroup tasks_;
 };
 
 }  // namespace node

@@ -130,7 +130,7 @@ async::Task<std::vector<routing::Problem>> FindReachWarnings(Node::Parts* parts)
 }
 
 // Once for all domains: who signs nothing may mean to.
-void AddSigningFindings(const Node::Parts& parts, admin::Findings* findings) {
+void AddSigningFindings(const Node::Parts& parts, service::Findings* findings) {
   std::vector<std::string> unsigned_domains;
   for (const std::string& domain : parts.accounts->domains().served()) {
     if (parts.signing_keys->SignersOf(domain).empty()) unsigned_domains.push_back(domain);
@@ -138,7 +138,7 @@ void AddSigningFindings(const Node::Parts& parts, admin::Findings* findings) {
   // A smarthost may sign.
   if (!unsigned_domains.empty() && !parts.config.dev && SmarthostOf(parts.config).empty()) {
     findings->push_back(
-        {.code = admin::FindingCode::kDkimKeyMissing,
+        {.code = service::FindingCode::kDkimKeyMissing,
          .detail = fmt::format("mail of {} leaves without a DKIM signature, and large providers refuse or "
                                "hide it: `posthorn dkim {} {}`",
                                fmt::join(unsigned_domains, ", "),
@@ -149,7 +149,7 @@ void AddSigningFindings(const Node::Parts& parts, admin::Findings* findings) {
     const bool is_gone = report.look.state == deliver::RecordLook::State::kMissing ||
                          report.look.state == deliver::RecordLook::State::kOther;
     if (!is_gone || report.state != deliver::KeyState::kSigning) continue;
-    findings->push_back({.code = admin::FindingCode::kDkimRecordMissing,
+    findings->push_back({.code = service::FindingCode::kDkimRecordMissing,
                          .subject = report.key.domain,
                          .detail = fmt::format("the DNS lacks {}, which receivers need to verify the signatures of {}: "
                                                "`posthorn dkim check {}` shows the record",
@@ -163,7 +163,7 @@ async::Task<std::optional<VolumeSpaceRisk>> FindSpaceRisk(Node::Parts* parts) {
   co_return found ? *std::move(found) : std::nullopt;
 }
 
-void AddProblemsAs(admin::FindingCode code, std::vector<routing::Problem> problems, admin::Findings* findings) {
+void AddProblemsAs(service::FindingCode code, std::vector<routing::Problem> problems, service::Findings* findings) {
   for (routing::Problem& problem : problems)
     findings->push_back({.code = code, .subject = std::move(problem.where), .detail = std::move(problem.text)});
 }
@@ -200,9 +200,9 @@ async::Task<void> LogStartWarnings(Node::Parts* parts) {
   }
 }
 
-async::Task<admin::Findings> CheckConfiguration(Node::Parts* parts) {
-  using enum admin::FindingCode;
-  admin::Findings findings;
+async::Task<service::Findings> CheckConfiguration(Node::Parts* parts) {
+  using enum service::FindingCode;
+  service::Findings findings;
   std::vector<routing::Problem> ineffective = AddressWarnings(parts->config);
   AddFilterWarnings(*parts, &ineffective);
   AddProblemsAs(kConfigIneffective, std::move(ineffective), &findings);
@@ -213,9 +213,9 @@ async::Task<admin::Findings> CheckConfiguration(Node::Parts* parts) {
   AddProblemsAs(kPostmasterMissing, co_await FindPostmasterWarnings(parts, std::move(lost_postmasters)), &findings);
   AddProblemsAs(kAliasTargetMissing, co_await FindAliasWarnings(parts), &findings);
   if (auto ended = co_await record_migrations::WarningsOfEndedSettings(parts->accounts->site()))
-    admin::AddFindings(kSettingEnded, *std::move(ended), &findings);
+    service::AddFindings(kSettingEnded, *std::move(ended), &findings);
   if (auto risk = co_await FindSpaceRisk(parts))
-    admin::AddFinding(risk->needs_action ? kVolumeSpaceAtRisk : kVolumeCopyOnWrite, std::move(risk->text), &findings);
+    service::AddFinding(risk->needs_action ? kVolumeSpaceAtRisk : kVolumeCopyOnWrite, std::move(risk->text), &findings);
   AddSigningFindings(*parts, &findings);
   co_return findings;
 }

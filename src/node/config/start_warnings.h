@@ -4,10 +4,10 @@
 
 #include <vector>
 
-#include "admin/findings/finding.h"
 #include "async/asio.h"
 #include "node/node.h"
 #include "routing/problem.h"
+#include "service/finding.h"
 
 namespace node {
 
@@ -18,7 +18,7 @@ void AddFilterWarnings(const Node::Parts& parts, std::vector<routing::Problem>* 
 async::Task<void> LogStartWarnings(Node::Parts* parts);
 
 // Judges the configuration in force by the accounts that exist now. May wait for a directory, a leader or the DNS.
-async::Task<admin::Findings> CheckConfiguration(Node::Parts* parts);
+async::Task<service::Findings> CheckConfiguration(Node::Parts* parts);
 
 // Why volume.size_max has no effect.
 async::Task<std::vector<routing::Problem>> VolumeLimitWarnings(Node::Parts* parts);

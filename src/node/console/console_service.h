@@ -13,32 +13,51 @@
 #include "admin/console/statistics_commands.h"
 #include "async/task_group.h"
 #include "async/worker_pool.h"
+#include "auth/authenticator.h"
 #include "console/activity.h"
 #include "console/people_index.h"
 #include "console/report_reader.h"
 #include "console/statistics.h"
-#include "node/node.h"
+#include "mffs/volume.h"
+#include "node/config/config.h"
+#include "queue/mail_queue.h"
+#include "service/service.h"
 #include "smtp/server/settings.h"
 
 namespace node {
 
+class AccountService;
+
 // A node that does not serve the console records nothing for it.
 //
-// Thread: the engine's, but the See functions any. Made after the authenticator; Stop() before the store's.
-class ConsoleService {
+// Thread: the engine's, but the See functions any. Borrows the parts of its World.
+class ConsoleService final : public service::Service {
  public:
-  explicit ConsoleService(Node::Parts* parts);
+  struct World {
+    const NodeConfig* config = nullptr;
+    AccountService* accounts = nullptr;
+    mffs::Volume* volume = nullptr;
+    queue::MailQueue* queue = nullptr;
+  };
 
-  // Before the API is made from the table.
-  void AddCommands();
+  explicit ConsoleService(const World& world);
+
+  // Before the API is made from the table. `labels` may be null.
+  void AddCommands(admin::CommandTable* table, const admin::UserCommands* users, filter::Labels* labels);
   void SetIsOn(bool is_on) { is_on_ = is_on; }
-  void Start();
-  async::Task<void> Stop();
+
+  void Start() override;
+  std::vector<service::Job> Jobs() override;
+  async::Task<void> Stop() override;
+
+  // Counts the reports about these domains that have arrived since they were last read.
+  async::Task<base::Result<>> ReadReports(std::vector<std::string> domains);
 
   bool is_on() const { return is_on_; }
   console::PeopleIndex* people() { return &people_; }
   console::Activity* activity() { return &activity_; }
 
+  void SeeLogin(const std::string& account, const auth::LoginClient& client, auth::LoginOutcome outcome);
   void SeeAccepted(std::string_view account, const std::vector<smtp::Accepted>& recipients);
   void SeeRefused(const smtp::RefusedDelivery& refused);
   void SeeVerdict(const std::vector<std::string>& accounts, const mail::Verdict& verdict);
@@ -48,10 +67,12 @@ class ConsoleService {
  private:
   void NoteLevels();
   async::Task<base::Result<>> FlushStatistics(std::vector<std::string> domains);
-  async::Task<base::Result<>> ReadReports(std::vector<std::string> domains);
-  async::Task<void> WorkEachMinute();
+  async::Task<base::Result<service::NextRun>> SampleLevels();
+  async::Task<base::Result<service::NextRun>> StoreStatistics();
+  async::Task<base::Result<service::NextRun>> ReadAllReports();
+  async::Task<base::Result<service::NextRun>> ExpireDays();
 
-  Node::Parts* parts_;
+  const World world_;
   std::atomic<bool> is_on_;
   // Searches and strangers' reports must not hold up the node's other jobs.
   async::WorkerPool workers_{{.name = "console", .threads = 2}};

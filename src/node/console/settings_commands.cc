@@ -10,11 +10,7 @@
 
 #include "admin/control/json_values.h"
 #include "admin/operations/settings.h"
-#include "node/accounts/account_service.h"
-#include "node/backup/backup_service.h"
 #include "node/config/config_page.h"
-#include "node/node_parts.h"
-#include "node/storage/retention.h"
 
 namespace node {
 namespace {
@@ -62,14 +58,14 @@ constexpr std::array kShownKeys = std::to_array<std::string_view>({
     "undelete.keep_days",
 });
 
-Answer ShowSettings(Node::Parts* parts) {
+Answer ShowSettings(const NodeConfig* config) {
   json::array settings;
   for (const ConfigKey& key : ConfigKeys()) {
     if (std::ranges::count(kShownKeys, key.name) == 0) continue;
-    settings.push_back(json::object{{"key", key.name}, {"values", admin::JsonTexts(ValuesOf(key, parts->config))}});
+    settings.push_back(json::object{{"key", key.name}, {"values", admin::JsonTexts(ValuesOf(key, *config))}});
   }
   json::array hops;
-  for (const NextHopConfig& hop : parts->config.next_hops)
+  for (const NextHopConfig& hop : config->next_hops)
     hops.push_back(json::object{{"hop", hop.hop}, {"tls", hop.tls}, {"username", admin::JsonText(hop.username)}});
   co_return json::object{{"settings", std::move(settings)}, {"next_hops", std::move(hops)}};
 }
@@ -81,11 +77,11 @@ std::string_view StateOfLastBackup(const BackupRules& rules) {
                                                                                                        : "recent";
 }
 
-Answer ReportOwnStorage(Node::Parts* parts, admin::op::NodeStorage request) {
-  retention::DeletedExpiry* const deleted = parts->retention->deleted();
+Answer ReportOwnStorage(SettingsCommandParts parts, admin::op::NodeStorage request) {
+  retention::DeletedExpiry* const deleted = parts.deleted;
   if (request.count) co_await deleted->Count();
-  const BackupRules backups = parts->backups->Rules();
-  json::object report{{"hostname", parts->config.HostName()},
+  const BackupRules backups = parts.backup_rules();
+  json::object report{{"hostname", parts.config->HostName()},
                       {"backup", StateOfLastBackup(backups)},
                       {"deleted_bytes", deleted->kept().bytes},
                       {"held_bytes", deleted->held().bytes}};
@@ -94,21 +90,20 @@ Answer ReportOwnStorage(Node::Parts* parts, admin::op::NodeStorage request) {
   co_return report;
 }
 
-Answer ShowStorage(Node::Parts* parts, admin::op::StorageShow request) {
-  const admin::EveryNode* const every_node = parts->accounts->command_parts()->every_node;
+Answer ShowStorage(SettingsCommandParts parts, admin::op::StorageShow request) {
+  const admin::EveryNode* const every_node = parts.accounts->every_node;
   std::vector<json::object> reports = co_await every_node->Run("node.storage", {{"count", request.count}});
   std::ranges::sort(reports, {}, [](const json::object& report) { return admin::StringIn(report, "hostname"); });
   const std::size_t nodes = every_node->nodes().size();
   co_return json::object{{"nodes", json::array(reports.begin(), reports.end())},
-                         {"is_cluster", parts->cluster->member() != nullptr},
+                         {"is_cluster", parts.cluster->member() != nullptr},
                          {"silent_nodes", nodes - std::min(nodes, reports.size())}};
 }
 
 }  // namespace
 
-void AddSettingsCommands(Node::Parts* parts) {
-  admin::CommandTable* const table = parts->commands->table();
-  table->Add<admin::op::SettingsShow>(ShowSettings, parts);
+void AddSettingsCommands(const SettingsCommandParts& parts, admin::CommandTable* table) {
+  table->Add<admin::op::SettingsShow>(ShowSettings, parts.config);
   table->Add<admin::op::StorageShow>(ShowStorage, parts);
   table->Add<admin::op::NodeStorage>(ReportOwnStorage, parts);
 }

@@ -10,18 +10,13 @@
 #include <utility>
 #include <vector>
 
-#include "admin/accounts/parts.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/addresses.h"
 #include "admin/operations/mail.h"
 #include "async/side_by_side.h"
 #include "net/interface_addresses.h"
-#include "node/accounts/account_service.h"
-#include "node/console/settings_commands.h"
 #include "node/dns/dns_check.h"
 #include "node/dns/dns_json.h"
-#include "node/node_parts.h"
-#include "node/outgoing/outgoing_resolver.h"
 #include "node/public/public_site.h"
 
 namespace node {
@@ -51,13 +46,12 @@ Task<void> CheckOneRecord(net::Resolver* resolver, const CheckedServer* server, 
 }
 
 // What `posthorn dns --check` finds for one domain, but for PTR, TLSA, MTA-STS and port 25, which are about the server.
-Answer CheckDomain(Node::Parts* parts, admin::op::DomainCheck request) {
+Answer CheckDomain(SiteCommandParts parts, const admin::CommandTable* table, admin::op::DomainCheck request) {
   ASSIGN_OR_CO_RETURN(const std::string domain, admin::CanonicalDomainName(request.domain));
-  const std::shared_ptr<const routing::AddressBook> book = parts->smtp_services.addresses;
+  const std::shared_ptr<const routing::AddressBook> book = parts.accounts->site->addresses();
   if (!book->IsOwnDomain(domain) && !book->IsRelayDomain(domain))
     co_return base::Error(base::Errc::kNotFound, "there is no domain " + domain);
-  const NodeConfig config = ConfigForDomain(parts->config, domain, !book->IsOwnDomain(domain));
-  const admin::CommandTable* const table = parts->commands->table();
+  const NodeConfig config = ConfigForDomain(*parts.config, domain, !book->IsOwnDomain(domain));
   ASSIGN_OR_CO_RETURN(const json::object keys, co_await table->Run("dkim.list", {{"domain", domain}}, {}));
   const CheckedServer server{
       .config = &config,
@@ -68,7 +62,7 @@ Answer CheckDomain(Node::Parts* parts, admin::op::DomainCheck request) {
   std::ranges::copy_if(PublicDnsRecords(config), std::back_inserter(records),
                        [](const DnsRecord& record) { return record.purpose != DnsRecord::Purpose::kSts; });
 
-  ASSIGN_OR_CO_RETURN(const std::shared_ptr<net::Resolver> resolver, co_await parts->fresh_resolver());
+  ASSIGN_OR_CO_RETURN(const std::shared_ptr<net::Resolver> resolver, co_await parts.fresh_resolver());
   std::vector<json::object> rows(records.size());
   std::vector<Task<void>> checks;
   for (std::size_t i = 0; i < records.size(); ++i)
@@ -79,11 +73,10 @@ Answer CheckDomain(Node::Parts* parts, admin::op::DomainCheck request) {
                          {"has_key", !keys.at("keys").as_array().empty()}};
 }
 
-Answer ShowClientSettings(Node::Parts* parts, admin::op::ClientSettingsShow request) {
+Answer ShowClientSettings(SiteCommandParts parts, admin::op::ClientSettingsShow request) {
   constexpr std::array<std::string_view, 3> kProtocols{"imap", "pop3", "smtp"};
-  ASSIGN_OR_CO_RETURN(const store::Account account,
-                      co_await parts->commands->users()->FindNamedAccount(request.address));
-  const discovery::Site site = SiteOf(parts->config);
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts.accounts->users->FindNamedAccount(request.address));
+  const discovery::Site site = SiteOf(*parts.config);
   json::array ports;
   for (const discovery::Endpoint& endpoint : site.endpoints) {
     ports.push_back(json::object{{"protocol", kProtocols.at(static_cast<std::size_t>(endpoint.protocol))},
@@ -98,10 +91,9 @@ Answer ShowClientSettings(Node::Parts* parts, admin::op::ClientSettingsShow requ
 
 }  // namespace
 
-void AddSiteCommands(Node::Parts* parts) {
-  AddSettingsCommands(parts);
-  parts->commands->table()->Add<admin::op::DomainCheck>(CheckDomain, parts);
-  parts->commands->table()->Add<admin::op::ClientSettingsShow>(ShowClientSettings, parts);
+void AddSiteCommands(const SiteCommandParts& parts, admin::CommandTable* table) {
+  table->Add<admin::op::DomainCheck>(CheckDomain, parts, table);
+  table->Add<admin::op::ClientSettingsShow>(ShowClientSettings, parts);
 }
 
 }  // namespace node

@@ -1,6 +1,5 @@
 #include "node/dav/dav_service.h"
 
-#include <memory>
 #include <utility>
 #include <vector>
 
@@ -9,55 +8,43 @@
 #include "admin/calendars/room_commands.h"
 #include "async/hop.h"
 #include "base/log.h"
+#include "collections/collections.h"
 #include "dav/server/company_directory.h"
-#include "node/accounts/account_service.h"
-#include "node/console/console_service.h"
 #include "node/jmap/jmap_service.h"
-#include "node/node_parts.h"
 #include "node/public/public_site.h"
+#include "scheduling/world.h"
 
 namespace node {
-
-void MakeCollections(Node::Parts* parts) {
-  parts->collections =
-      std::make_unique<collections::Collections>(parts->mail.get(), parts->world.clock, parts->config.memory_mailboxes);
-  parts->scheduling = std::make_unique<scheduling::World>(
-      scheduling::World{.collections = parts->collections.get(),
-                        .addresses = [parts] { return parts->session_threads.Here().smtp_services.addresses; }});
-}
 
 DavSettings DavSettingsOf(const NodeConfig& config) {
   return {.gate = {.is_on = ServesDav(config), .plaintext_on_loopback = config.auth_plaintext_on_loopback},
           .colleagues_see_each_other = config.console_suggest_colleagues};
 }
 
-DavService::DavService(Node::Parts* parts)
-    : parts_(parts),
-      services_{
-          .world = parts->scheduling.get(),
-          .worker = &import_worker_,
-          .colleagues_see_each_other = [this] { return colleagues_see_each_other_.load(); },
-          .find_directory =
-              [this](const mailboxes::Actor& user) {
-                return async::RunOn(parts_->executor(), [this, domain = std::string(mail::DomainOf(user.address))] {
-                  return FindDirectory(domain);
-                });
-              },
-          .find_aliases = [parts](const mailboxes::Actor& user) { return parts->jmap->FindOtherAddresses(user); }},
-      gate_(&services_, parts->jmap->LoginServicesOf(auth::Service::kDav),
-            &parts->metrics.AddHistogram("posthorn_dav_request_seconds", "Time to answer a CalDAV or CardDAV request.",
+DavService::DavService(const World& world)
+    : world_(world),
+      services_{.world = world.scheduling,
+                .worker = &import_worker_,
+                .colleagues_see_each_other = [this] { return colleagues_see_each_other_.load(); },
+                .find_directory =
+                    [this](const mailboxes::Actor& user) {
+                      return async::RunOn(world_.executor, [this, domain = std::string(mail::DomainOf(user.address))] {
+                        return FindDirectory(domain);
+                      });
+                    },
+                .find_aliases = [this](const mailboxes::Actor& user) { return world_.jmap->FindOtherAddresses(user); }},
+      gate_(&services_, world.jmap->LoginServicesOf(auth::Service::kDav),
+            &world.metrics->AddHistogram("posthorn_dav_request_seconds", "Time to answer a CalDAV or CardDAV request.",
                                          {0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.5, 1, 5})) {}
 
-void DavService::AddCommands() {
-  admin::CommandTable* const table = parts_->commands->table();
-  const admin::AccountParts* const accounts = parts_->accounts->command_parts();
-  const auto url_of = [parts = parts_](std::string_view path) {
-    return ServesDav(parts->config) ? SiteOf(parts->config).HttpsUrl(path) : std::string();
+void DavService::AddCommands(const accounts::Site* site, const admin::AccountParts* parts, admin::CommandTable* table) {
+  const auto url_of = [config = world_.config](std::string_view path) {
+    return ServesDav(*config) ? SiteOf(*config).HttpsUrl(path) : std::string();
   };
-  admin::AddCollectionCommands(accounts, url_of, table);
-  admin::AddCollectionFileCommands(accounts, table);
-  admin::AddRoomCommands(accounts, parts_->accounts->site()->events, table);
-  admin::AddCollectionSharingHandlers(parts_->accounts->site(), parts_->collections.get());
+  admin::AddCollectionCommands(parts, url_of, table);
+  admin::AddCollectionFileCommands(parts, table);
+  admin::AddRoomCommands(parts, site->events, table);
+  admin::AddCollectionSharingHandlers(site, world_.scheduling->collections);
 }
 
 void DavService::Set(const DavSettings& settings) {
@@ -66,7 +53,7 @@ void DavService::Set(const DavSettings& settings) {
 }
 
 void DavService::Forget(store::AccountId account) {
-  parts_->collections->Forget(account);
+  world_.scheduling->collections->Forget(account);
   directories_.EraseIf([](const auto& /*domain*/, const auto& /*directory*/) { return true; });
 }
 
@@ -78,7 +65,7 @@ async::Task<base::Result<dav::DirectoryPtr>> DavService::FindDirectory(std::stri
                              .order = console::PeopleQuery::Order::kAddress,
                              .limit = dav::kDirectoryPeopleMax,
                              .may_be_old = true};
-  ASSIGN_OR_CO_RETURN(console::PeoplePage page, co_await parts_->console->people()->Search(std::move(query)));
+  ASSIGN_OR_CO_RETURN(console::PeoplePage page, co_await world_.people->Search(std::move(query)));
   std::vector<dav::Person> people;
   for (console::PersonRow& row : page.rows)
     people.push_back(
@@ -93,7 +80,7 @@ async::Task<base::Result<dav::DirectoryPtr>> DavService::FindDirectory(std::stri
                       {"do", "the last addresses in the alphabet are missing; users have to type those in full"}});
   }
   auto make = [people = std::move(people)]() mutable { return dav::MakeDirectory(std::move(people)); };
-  ASSIGN_OR_CO_RETURN(dav::DirectoryPtr directory, co_await parts_->file_worker.Run(std::move(make)));
+  ASSIGN_OR_CO_RETURN(dav::DirectoryPtr directory, co_await world_.worker->Run(std::move(make)));
   directories_.Touch(domain) = directory;
   co_return directory;
 }

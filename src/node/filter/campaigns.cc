@@ -4,18 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "mail/address/spam_trap.h"
-#include "node/filter/withdrawals.h"
-#include "node/node_parts.h"
-
 namespace node {
-namespace {
-
-async::Task<void> LearnTrappedSpam(Node::Parts* parts, std::string message) {
-  co_await parts->teacher->Learn(std::move(message), filter::Label::kSpam, std::string(mail::kSpamTrapAccount));
-}
-
-}  // namespace
 
 CampaignSettings CampaignSettingsOf(const NodeConfig& config) {
   return {.traps = {.has_traps = !config.filter_spam_traps.empty(),
@@ -23,27 +12,25 @@ CampaignSettings CampaignSettingsOf(const NodeConfig& config) {
           .moves_copies = config.filter_move_campaigns};
 }
 
-Campaigns::Campaigns(Node::Parts* parts)
-    : parts_(parts),
-      moved_(&parts->metrics.AddCounter("posthorn_filter_campaign_copies_moved",
+Campaigns::Campaigns(const World& world)
+    : history_(world.history),
+      moved_(&world.metrics->AddCounter("posthorn_filter_campaign_copies_moved",
                                         "Unread messages of a spam campaign that were moved from an inbox to Junk.")),
-      sweeper_({.executor = parts->executor(),
-                .clock = parts->world.clock,
-                .mail = parts->mail.get(),
-                .classifier = &parts->classifier->ForTeacher(),
-                .senders = parts->known_senders.get(),
+      sweeper_({.clock = world.clock,
+                .mail = world.mail,
+                .classifier = world.classifier,
+                .senders = world.senders,
                 .copies = &copies_,
                 .on_moved = std::bind_front(&Campaigns::NoteMove, this)}),
-      traps_({.executor = parts->executor(),
-              .clock = parts->world.clock,
-              .mail = parts->mail.get(),
-              .teaches_here = [parts] { return parts->replicas == nullptr || parts->replicas->serves(); },
-              .learn_spam = std::bind_front(LearnTrappedSpam, parts)}) {}
+      traps_({.executor = world.mail->home(),
+              .clock = world.clock,
+              .mail = world.mail,
+              .teaches_here = world.is_coordinator,
+              .learn_spam = world.learn_spam}) {}
 
-Campaigns::~Campaigns() = default;
-
-void Campaigns::AddCommands() {
-  withdrawals_ = std::make_unique<Withdrawals>(parts_, std::bind_front(&Campaigns::NoteMove, this));
+Withdrawals* Campaigns::MakeWithdrawals(const Withdrawals::World& world) {
+  withdrawals_ = std::make_unique<Withdrawals>(world, std::bind_front(&Campaigns::NoteMove, this));
+  return withdrawals_.get();
 }
 
 void Campaigns::SeeLabel(std::string_view stored, bool is_spam, const std::string& account) {
@@ -53,24 +40,12 @@ void Campaigns::SeeLabel(std::string_view stored, bool is_spam, const std::strin
 
 void Campaigns::NoteMove(history::Move move) {
   moved_->Add(move.accounts.size());
-  parts_->history->AddMove(std::move(move));
+  history_->AddMove(std::move(move));
 }
 
 void Campaigns::Set(const CampaignSettings& settings) {
   copies_.SetOn(settings.moves_copies);
   traps_.SetOptions(settings.traps);
-}
-
-void Campaigns::Start() {
-  sweeper_.Start();
-  traps_.Start();
-  withdrawals_->Start();
-}
-
-async::Task<void> Campaigns::Stop() {
-  if (withdrawals_) co_await withdrawals_->Stop();
-  co_await traps_.Stop();
-  co_await sweeper_.Stop();
 }
 
 }  // namespace node

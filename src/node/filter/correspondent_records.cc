@@ -31,6 +31,8 @@ using filter::known::Minute;
 constexpr std::size_t kUnsavedAccountsMax = 100'000;
 constexpr std::size_t kRecordWritesAtOnce = 64;
 constexpr std::size_t kRecordReadsAtOnceMax = 2000;
+// Writes fail for as long as a partition has no leader, or a node of the cluster is too old for account values.
+constexpr std::chrono::seconds kRecordWritesAgainAfter{30};
 
 std::uint64_t DigestOfCorrespondent(std::string_view address) {
   return base::LoadLe<std::uint64_t>(mail::DigestOf(address).data());
@@ -51,6 +53,14 @@ void CorrespondentList::Add(const std::vector<Correspondent>& more, Minute now) 
 CorrespondentRecords::CorrespondentRecords(gateway::Client* mail, filter::KnownSenders* senders,
                                            const base::Clock* clock)
     : mail_(mail), senders_(senders), clock_(clock), tasks_(mail->home(), "correspondents") {}
+
+std::vector<service::Job> CorrespondentRecords::Jobs() {
+  return {{.name = "saving correspondents",
+           .retry_min = kRecordWritesAgainAfter,
+           .retry_max = kRecordWritesAgainAfter,
+           .watches = [this] { return unsaved_revision_.load(std::memory_order_relaxed); },
+           .run = [this] { return WriteAll(); }}};
+}
 
 Task<void> CorrespondentRecords::Stop() {
   co_await tasks_.Stop();
@@ -134,35 +144,31 @@ void CorrespondentRecords::Keep(const std::string& account, const News& news) {
     if (waiting.sightings.size() < filter::Contacts::kEntriesMax)
       std::ranges::copy(news.sightings, std::back_inserter(waiting.sightings));
     if (news.habit && (!waiting.habit || waiting.habit->at <= news.habit->at)) waiting.habit = news.habit;
+    unsaved_revision_.fetch_add(1, std::memory_order_relaxed);
   });
 }
 
-// Writes fail for as long as a partition has no leader, or a node of the cluster is too old for account values.
-Task<void> CorrespondentRecords::KeepWriting() {
-  for (bool has_all = true;; has_all = co_await WriteAll())
-    co_await async::Sleep(std::chrono::seconds(has_all ? 1 : 30));
-}
-
-Task<bool> CorrespondentRecords::WriteAll() {
+Task<Result<service::NextRun>> CorrespondentRecords::WriteAll() {
   Unsaved taken = unsaved_.With([](Unsaved& unsaved) { return std::exchange(unsaved, {}); });
-  bool has_all = true;
+  Result<> outcome;
   while (!taken.empty()) {
     std::vector<Task<void>> writes;
     while (!taken.empty() && writes.size() < kRecordWritesAtOnce) {
       auto next = taken.extract(taken.begin());
-      writes.push_back(Write(std::move(next.key()), std::move(next.mapped()), &has_all));
+      writes.push_back(Write(std::move(next.key()), std::move(next.mapped()), &outcome));
     }
     co_await async::SideBySide(std::move(writes));
   }
-  co_return has_all;
+  CO_RETURN_IF_ERROR(outcome);
+  co_return service::NextRun::WhenWoken();
 }
 
-Task<void> CorrespondentRecords::Write(std::string account, News news, bool* has_all) {
+Task<void> CorrespondentRecords::Write(std::string account, News news, Result<>* outcome) {
   const Result<> written = co_await WriteRecords(account, &news);
   if (written || written.error().code() == base::Errc::kNotFound || written.error().code() == base::Errc::kLimit)
     co_return;
   Keep(account, news);
-  *has_all = false;
+  *outcome = written;
 }
 
 Task<Result<>> CorrespondentRecords::WriteRecords(std::string account, const News* news) {

@@ -2,6 +2,7 @@
 // docs/design/filter.md, "Correspondents"
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -24,6 +25,7 @@
 #include "filter/impersonation/contacts.h"
 #include "filter/reputation/known_senders.h"
 #include "gateway/client.h"
+#include "service/service.h"
 
 namespace node {
 
@@ -64,16 +66,16 @@ struct SendingHabit {
 
 // No mail waits for a write, and none for longer than kLoadWaitMax for a read. A crash loses the last second.
 //
-// Thread: any for those of the interface, the others the engine's. Borrows all. Stop() before destruction.
-class CorrespondentRecords final : public filter::CorrespondentStore {
+// Thread: any for those of the interface, the others the engine's. Borrows all.
+class CorrespondentRecords final : public filter::CorrespondentStore, public service::Service {
  public:
   static constexpr std::chrono::milliseconds kLoadWaitMax{500};
 
   CorrespondentRecords(gateway::Client* mail, filter::KnownSenders* senders, const base::Clock* clock);
 
-  void Start() { tasks_.Spawn(KeepWriting()); }
+  std::vector<service::Job> Jobs() override;
   // Writes what waits, for a second at most.
-  async::Task<void> Stop();
+  async::Task<void> Stop() override;
 
   async::Task<void> Load(std::vector<std::string> accounts, std::vector<std::string> addresses) override;
   void Save(std::string_view account, std::string_view address, filter::known::Minute until) override;
@@ -104,10 +106,9 @@ class CorrespondentRecords final : public filter::CorrespondentStore {
   async::Task<void> Read(std::string account, std::shared_ptr<Loading> loading);
   async::Task<void> ReadCorrespondents(std::vector<std::string> addresses, store::AccountId id, std::string account);
   async::Task<void> ReadHabit(store::AccountId id, std::string account);
-  async::Task<void> KeepWriting();
-  // False: some could not be written, and wait again.
-  async::Task<bool> WriteAll();
-  async::Task<void> Write(std::string account, News news, bool* has_all);
+  // What cannot be written waits again, and the last error is returned.
+  async::Task<base::Result<service::NextRun>> WriteAll();
+  async::Task<void> Write(std::string account, News news, base::Result<>* outcome);
   async::Task<base::Result<>> WriteRecords(std::string account, const News* news);
   async::Task<base::Result<store::AccountId>> FindId(std::string account);
   void Keep(const std::string& account, const News& news);
@@ -116,6 +117,7 @@ class CorrespondentRecords final : public filter::CorrespondentStore {
   filter::KnownSenders* const senders_;
   const base::Clock* const clock_;
   base::Guarded<Unsaved> unsaved_;
+  std::atomic<std::uint64_t> unsaved_revision_{0};
   async::TaskGroup tasks_;
 };
 

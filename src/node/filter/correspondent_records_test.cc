@@ -11,6 +11,7 @@
 #include "async/deadline.h"
 #include "gateway/account_records.h"
 #include "gateway/account_records_testing.h"
+#include "service/runner.h"
 #include "store/testing.h"
 
 namespace node {
@@ -42,7 +43,10 @@ TEST_F(StoredCorrespondents, AreFoundWhenTheTableInMemoryHasDroppedThem) {
   filter::KnownSenders senders(&node_.clock());
   CorrespondentRecords records(&client_, &senders, &node_.clock());
   senders.SetCorrespondentStore(&records);
-  records.Start();
+  service::Runner runner({.executor = node_.executor(), .clock = &node_.clock(), .tick = std::chrono::milliseconds(1)});
+  runner.Add(service::Phase::kSiteWork, &records);
+  runner.Start();
+  while (runner.IsBusy()) node_.Run(async::Sleep(std::chrono::milliseconds(1)));
   senders.LearnSent({.account = kWriter, .recipients = {"Pat@Far.test"}}, 0, true);
   senders.LearnSent({.account = kWriter, .recipients = {"robot@far.test"}}, 0, false);
   while (!node_.Do(gateway::ReadRecord<CorrespondentList>(&client_, account_)))
@@ -54,7 +58,7 @@ TEST_F(StoredCorrespondents, AreFoundWhenTheTableInMemoryHasDroppedThem) {
   senders.SetCorrespondentStore(&records);
   EXPECT_TRUE(Trusts(&senders, "pat@far.test"));
   EXPECT_FALSE(Trusts(&senders, "robot@far.test"));
-  node_.Run(records.Stop());
+  node_.Run(runner.Stop());
 }
 
 // Each node has a table of its own, and all hear of the same mails.
@@ -70,10 +74,9 @@ TEST_F(StoredCorrespondents, ANewslettersHabitOutlivesItsPlaceInTheTable) {
   senders.SetEcho([&other_node](const std::string& fact) { ASSERT_TRUE(other_node.Repeat(fact).has_value()); });
   CorrespondentRecords records(&client_, &senders, &node_.clock());
   senders.SetCorrespondentStore(&records);
-  records.Start();
+  const service::Job saving = records.Jobs().at(0);
   send(&senders, 200);
-  while (!node_.Do(gateway::ReadRecord<SendingHabit>(&client_, account_)))
-    node_.Run(async::Sleep(std::chrono::milliseconds(10)));
+  node_.Do(saving.run());
 
   node_.clock().Advance(std::chrono::days(10));
   senders.SetCorrespondentStore(nullptr);

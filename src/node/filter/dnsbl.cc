@@ -46,7 +46,8 @@ base::Result<dnsbl::Lists> LoadDnsLists(const NodeConfig& config) {
 
 base::Result<> UseDnsLists(Node::Parts* parts) {
   ASSIGN_OR_RETURN(dnsbl::Lists at_start, LoadDnsLists(parts->config));
-  parts->dns_list_monitor = std::make_unique<dnsbl::ListMonitor>(parts->executor());
+  parts->dns_list_monitor = std::make_unique<dnsbl::ListMonitor>([parts] { return parts->outgoing->resolver(); });
+  parts->services.Add(service::Phase::kDelivery, parts->dns_list_monitor.get());
   parts->dns_list_monitor->SetLists(std::move(at_start), AcceptedOffersOf(*parts, parts->config));
   parts->dns_list_monitor->AddMetrics(&parts->metrics);
   parts->reloader.Add("DNS lists", [parts](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
@@ -72,18 +73,6 @@ std::optional<std::string> NoteOnMissingDnsLists(const Node::Parts& parts) {
   if (!is_wanted || !parts.dns_list_monitor->lists().empty()) return std::nullopt;
   return "no DNSBL is queried, so the filter misses known spam servers, spam links and newly registered domains: "
          "`posthorn filter dnsbl list` shows the offered lists and their terms";
-}
-
-admin::Findings DnsListFindings(const Node::Parts& parts) {
-  admin::Findings findings;
-  for (const auto& list : parts.dns_list_monitor->lists()) {
-    if (auto warning = list->Warning()) {
-      findings.push_back({.code = admin::FindingCode::kDnsListFailing,
-                          .subject = ConfigKeyOf(list->kind()),
-                          .detail = *std::move(warning)});
-    }
-  }
-  return findings;
 }
 
 }  // namespace node

@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "admin/findings/finding.h"
 #include "base/result.h"
 #include "filter/dnsbl/list_set.h"
 #include "node/config/config.h"
@@ -26,6 +25,5 @@ void FollowAcceptedDnsLists(Node::Parts* parts);
 
 // For `posthorn status`.
 std::optional<std::string> NoteOnMissingDnsLists(const Node::Parts& parts);
-admin::Findings DnsListFindings(const Node::Parts& parts);
 
 }  // namespace node

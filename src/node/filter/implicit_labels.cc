@@ -85,14 +85,14 @@ void MakeImplicitLabels(Node::Parts* parts) {
     parts->known_senders->LearnKept(mail, std::bind_front(IsInFront, std::cref(parts->config)));
   };
   parts->implicit_labels = std::make_unique<ImplicitLabels>(
-      ImplicitLabels::World{.executor = parts->executor(),
-                            .clock = parts->world.clock,
+      ImplicitLabels::World{.clock = parts->world.clock,
                             .teacher = parts->teacher.get(),
                             .learns_here = [parts] { return !parts->cluster->PassesOn(); },
                             .read_if_kept = std::bind_front(ReadIfKept, parts->mail.get()),
                             .list_read = std::bind_front(ListRead, parts->mail.get()),
                             .on_kept = on_kept,
                             .metrics = filter::AddImplicitMetrics(&parts->metrics)});
+  parts->services.Add(service::Phase::kDelivery, parts->implicit_labels.get());
   parts->imap_services.mail.labels = parts->implicit_labels.get();
   parts->known_senders->SetOnCorrespondent(std::bind_front(OfferFromCorrespondent, parts));
 }

@@ -87,20 +87,22 @@ void MakeKnownSenders(Node::Parts* parts) {
   parts->known_keeper = std::make_unique<filter::KnownKeeper>(filter::KnownKeeper::World{
       .executor = parts->executor(),
       .senders = parts->known_senders.get(),
+      .stopped_accounts =
+          &parts->metrics.AddCounter("posthorn_filter_stopped_accounts",
+                                     "Accounts whose outgoing mail was quarantined because they suddenly sent spam."),
       .get = [parts](std::string name) { return parts->store->GetSiteValue(std::move(name)); },
       .put = [parts](std::string name,
                      std::string value) { return parts->store->PutSiteValue(std::move(name), std::move(value)); },
       .tell = [parts](std::string account) { return TellStopped(parts, std::move(account)); },
-      .is_kept_elsewhere = [parts] { return parts->replicas != nullptr && !parts->replicas->serves(); }});
+      .is_kept_elsewhere = [parts] { return !parts->IsCoordinator(); }});
+  parts->services.Add(service::Phase::kDelivery, parts->known_keeper.get());
   parts->correspondents =
       std::make_unique<CorrespondentRecords>(parts->mail.get(), parts->known_senders.get(), parts->world.clock);
+  parts->services.Add(service::Phase::kSiteWork, parts->correspondents.get());
   parts->known_senders->SetCorrespondentStore(parts->correspondents.get());
   parts->known_senders->SetListedRows(
       std::bind_front(accounts::FindListedRow, std::cref(parts->store->site_table())),
       [table = &parts->store->site_table()] { return table->MayHave(filter::known::ListedRow::kName); });
-  parts->stopped_accounts =
-      &parts->metrics.AddCounter("posthorn_filter_stopped_accounts",
-                                 "Accounts whose outgoing mail was quarantined because they suddenly sent spam.");
   UseSenderFiles(parts, FilesAtStart(parts->config));
   parts->reloader.Add("senders", [parts](const NodeConfig& effective) -> Result<Reloader::Apply> {
     ASSIGN_OR_RETURN(auto files, ReadSenderFiles(effective));
@@ -124,7 +126,6 @@ async::Task<Result<>> TellUserAndPostmaster(Node::Parts* parts, std::string acco
 }
 
 void NoteStopped(Node::Parts* parts, const std::string& account) {
-  parts->stopped_accounts->Add();
   async::PostTo(parts->executor(), [parts, account] { parts->known_keeper->KeepStopped(account); });
 }
 

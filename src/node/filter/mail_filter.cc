@@ -1,13 +1,16 @@
 #include "node/filter/mail_filter.h"
 
+#include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "async/hop.h"
 #include "base/random.h"
 #include "filter/decoder/decoders.h"
 #include "filter/dnsbl/list_monitor.h"
+#include "filter/flood/flood_notice.h"
 #include "filter/steps/attachment_step.h"
 #include "filter/steps/dns_domain_list_step.h"
 #include "filter/steps/dns_steps.h"
@@ -19,9 +22,11 @@
 #include "filter/training/kept_excerpt.h"
 #include "filter/training/learn_sample.h"
 #include "filter/training/model_metrics.h"
+#include "mail/address/spam_trap.h"
 #include "mail/envelope/personal_verdict.h"
 #include "node/accounts/account_service.h"
 #include "node/cluster/fronts.h"
+#include "node/config/settings.h"
 #include "node/console/console_service.h"
 #include "node/filter/campaigns.h"
 #include "node/filter/decoder_settings.h"
@@ -29,6 +34,7 @@
 #include "node/filter/known_senders.h"
 #include "node/filter/recipient_checks.h"
 #include "node/filter/sender_decisions.h"
+#include "node/filter/withdrawals.h"
 #include "queue/held_mail.h"
 #include "routing/networks.h"
 
@@ -84,6 +90,52 @@ ThreadFilters* AddJudges(Node::Parts* parts, async::Executor executor) {
     if (!IsFront(*parts)) NoteStopped(parts, account);
   };
   return parts->judges.emplace_back(std::make_unique<ThreadFilters>(world, on_stopped)).get();
+}
+
+async::Task<base::Result<>> TellFlood(Node::Parts* parts, std::string account, std::uint64_t senders,
+                                      filter::FloodLimit limit) {
+  const filter::FloodNotice notice{.account = account,
+                                   .postmaster = PostmasterOf(parts->config),
+                                   .id = base::RandomHex(8),
+                                   .now = parts->world.clock->WallNow(),
+                                   .senders = senders,
+                                   .quiet = filter::FloodRecord::kQuietWindows * limit.window};
+  return TellUserAndPostmaster(parts, std::move(account), notice.id, filter::ComposeFloodNotice(notice));
+}
+
+void MakeRecipientChecks(Node::Parts* parts) {
+  const auto find_named_account = [parts](admin::op::ScopedAddress address) {
+    return parts->commands->users()->FindNamedAccount(std::move(address));
+  };
+  parts->recipient_checks =
+      std::make_unique<RecipientChecks>(RecipientChecks::World{.mail = parts->mail.get(),
+                                                               .clock = parts->world.clock,
+                                                               .metrics = &parts->metrics,
+                                                               .senders = parts->known_senders.get(),
+                                                               .correspondents = parts->correspondents.get(),
+                                                               .collections = parts->collections.get(),
+                                                               .colleague_names = parts->accounts->colleague_names(),
+                                                               .domains = &parts->accounts->domains(),
+                                                               .find_named_account = find_named_account,
+                                                               .tell = std::bind_front(TellFlood, parts)});
+  parts->services.Add(service::Phase::kSiteWork, parts->recipient_checks.get());
+}
+
+async::Task<void> LearnTrappedSpam(filter::Trainer* teacher, std::string message) {
+  co_await teacher->Learn(std::move(message), filter::Label::kSpam, std::string(mail::kSpamTrapAccount));
+}
+
+void MakeCampaigns(Node::Parts* parts) {
+  parts->campaigns = std::make_unique<Campaigns>(Campaigns::World{
+      .clock = parts->world.clock,
+      .mail = parts->mail.get(),
+      .history = parts->history.get(),
+      .metrics = &parts->metrics,
+      .classifier = &parts->classifier->ForTeacher(),
+      .senders = parts->known_senders.get(),
+      .is_coordinator = [parts] { return parts->IsCoordinator(); },
+      .learn_spam =
+          [parts](std::string message) { return LearnTrappedSpam(parts->teacher.get(), std::move(message)); }});
 }
 
 }  // namespace
@@ -174,8 +226,8 @@ void MakeJudge(Node::Parts* parts) {
   MakeKnownSenders(parts);
   parts->classifier = std::make_shared<filter::SharedClassifier>(filter::learn::Classifier(base::SecureRandom64()),
                                                                  parts->known_senders->names());
-  parts->recipient_checks = std::make_unique<RecipientChecks>(parts);
-  parts->campaigns = std::make_unique<Campaigns>(parts);
+  MakeRecipientChecks(parts);
+  MakeCampaigns(parts);
   parts->filter_metrics = filter::AddFilterMetrics(&parts->metrics);
   if (const std::string& program = parts->world.program; !program.empty()) {
     parts->decoders = std::make_shared<filter::decoder::Decoders>(program, parts->world.clock, &parts->metrics);
@@ -209,8 +261,36 @@ void MakeJudge(Node::Parts* parts) {
                              .junk_from = [parts] { return static_cast<double>(parts->config.filter_suspect_at); },
                              .takes_earned_threshold = [parts] { return TakesEarnedThreshold(parts->config); },
                              .metrics = filter::AddTeacherMetrics(&parts->metrics)});
+  parts->services.Add(service::Phase::kDelivery, parts->teacher.get());
+  // The spam traps give mail to the teacher, so they are added later and stop earlier.
+  parts->services.Add(service::Phase::kDelivery, parts->campaigns.get());
   filter::AddModelMetrics(parts->classifier.get(), &parts->metrics);
   MakeImplicitLabels(parts);
+}
+
+void MakeWithdrawals(Node::Parts* parts) {
+  const auto filter_rules = [parts] {
+    return FilterKeysOf(parts->config).Rules({.classifier = parts->classifier, .domain_lists = parts->domain_lists});
+  };
+  const auto stop_account = [parts](const std::string& account) {
+    if (parts->config.filter_enabled && parts->known_senders->StopAccount(account)) NoteStopped(parts, account);
+  };
+  Withdrawals* const withdrawals =
+      parts->campaigns->MakeWithdrawals({.executor = parts->executor(),
+                                         .clock = parts->world.clock,
+                                         .config = &parts->config,
+                                         .site = parts->accounts->site(),
+                                         .account_parts = parts->accounts->command_parts(),
+                                         .table = parts->commands->table(),
+                                         .deleted = parts->store->deleted(),
+                                         .scheduling = parts->scheduling.get(),
+                                         .teacher = parts->teacher.get(),
+                                         .is_coordinator = [parts] { return parts->IsCoordinator(); },
+                                         .filter_rules = filter_rules,
+                                         .stop_account = stop_account});
+  parts->services.Add(service::Phase::kDelivery, withdrawals);
+  parts->services.Add(service::Phase::kDelivery, withdrawals->worker());
+  parts->services.Add(service::Phase::kDelivery, withdrawals->reports());
 }
 
 void MakeJudgesOfSessionThreads(Node::Parts* parts) {

@@ -58,6 +58,8 @@ async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id, std::
 
 // Gives the sessions their judge, and the classifier its teacher. After the resolver was made.
 void MakeJudge(Node::Parts* parts);
+// Call it after MakeJudge() has made a filter, when the table of commands exists.
+void MakeWithdrawals(Node::Parts* parts);
 // Just before these threads start; and before they stop, when their last session has ended.
 void MakeJudgesOfSessionThreads(Node::Parts* parts);
 async::Task<void> StopJudgesOfSessionThreads(Node::Parts* parts);

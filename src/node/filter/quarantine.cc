@@ -1,12 +1,21 @@
 #include "node/filter/quarantine.h"
 
+#include <chrono>
+#include <cstdint>
 #include <utility>
+
+#include <fmt/format.h>
 
 #include "campaign/withdrawal.h"
 #include "deliver/quarantine/time_of_day.h"
 
 namespace node {
 namespace {
+
+// An operator can still review a smaller quarantine.
+constexpr std::uint64_t kLargeQuarantineRecipients = 1000;
+// Expiry waits for a digest, and for a day after it.
+constexpr std::chrono::days kQuarantineExpiryGrace{7};
 
 deliver::held::DigestMetrics AddDigestMetrics(base::MetricsRegistry* registry) {
   return {.digests = &registry->AddCounter("posthorn_held_digests", "Quarantine digests sent to users."),
@@ -38,8 +47,7 @@ Quarantine::Quarantine(World world, const NodeConfig& config)
                                                         "Quarantined messages released by their recipients."),
                  .before_release = world.before_release,
                  .withdrawn = WithdrawnRecipientsAt(world.mailboxes)}),
-      digests_({.executor = world.executor,
-                .queue = world.queue,
+      digests_({.queue = world.queue,
                 .find_account = [mailboxes = world.mailboxes](
                                     std::string address) { return mailboxes->FindAccount(std::move(address)); },
                 .clock = world.clock,
@@ -67,9 +75,21 @@ deliver::Courier* Quarantine::Wrap(deliver::Courier* mailboxes) {
   return courier_.get();
 }
 
-async::Task<void> Quarantine::Stop() {
-  co_await replay_.Stop();
-  co_await digests_.Stop();
+void Quarantine::AddFindings(service::Findings* findings) const {
+  service::AddFinding(service::FindingCode::kQuarantineGrowing, WhyItGrows(), findings);
+}
+
+// This goes by the queue's state and not by samples of its size, which a restart would forget.
+std::optional<std::string> Quarantine::WhyItGrows() const {
+  const std::uint64_t held = queue_->CountHeld(queue::Hold::kFilter);
+  if (held < kLargeQuarantineRecipients) return std::nullopt;
+  const std::chrono::days keep = digests_.rules().keep;
+  const bool expires = keep.count() > 0;
+  const std::optional<queue::QueuedMail> oldest = queue_->OldestHeld(queue::Hold::kFilter);
+  if (expires && oldest && clock_->WallNow() - oldest->queued_at <= keep + kQuarantineExpiryGrace) return std::nullopt;
+  return fmt::format(
+      "the quarantine keeps growing: mail is held for {} recipients, and {} review it with `posthorn queue list --hold quarantine`",
+      held, expires ? "some of it does not expire;" : "none of it expires; set filter.held_days, or");
 }
 
 }  // namespace node

@@ -3,6 +3,8 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "deliver/local/quarantine_courier.h"
@@ -12,6 +14,8 @@
 #include "gateway/client.h"
 #include "node/config/config.h"
 #include "node/filter/quarantine_replay.h"
+#include "service/finding.h"
+#include "service/service.h"
 
 namespace node {
 
@@ -20,7 +24,7 @@ deliver::held::DigestRules DigestRulesOf(const NodeConfig& config);
 deliver::held::WithdrawnRecipients WithdrawnRecipientsAt(const gateway::Client* mail);
 
 // Thread: the node's shard. Borrows the parts named in World, which outlive it.
-class Quarantine {
+class Quarantine final : public service::Service {
  public:
   struct World {
     async::Executor executor;
@@ -45,12 +49,15 @@ class Quarantine {
   async::Task<base::Result<>> EnsureKey() { return key_.Ensure(); }
   // The courier of mail for this node. `mailboxes` is borrowed.
   deliver::Courier* Wrap(deliver::Courier* mailboxes);
-  void Start() { digests_.Start(); }
-  async::Task<void> Stop();
 
+  std::vector<service::Job> Jobs() override { return {digests_.DigestJob()}; }
+  void AddFindings(service::Findings* findings) const override;
+  async::Task<void> Stop() override { return replay_.Stop(); }
+
+  // Returns nothing unless the quarantine is large and its mail does not expire.
+  std::optional<std::string> WhyItGrows() const;
   void SetRules(const deliver::held::DigestRules& rules) { digests_.SetRules(rules); }
   deliver::held::Releases* releases() { return &releases_; }
-  deliver::held::Digests* digests() { return &digests_; }
   QuarantineReplay* replay() { return &replay_; }
 
  private:

@@ -10,19 +10,14 @@
 #include "accounts/colleague_names.h"
 #include "admin/control/json_values.h"
 #include "async/hop.h"
-#include "base/random.h"
 #include "base/text.h"
-#include "cluster/map/user_map.h"
-#include "filter/flood/flood_notice.h"
+#include "collections/collections.h"
+#include "filter/impersonation/parties.h"
 #include "gateway/account_records.h"
-#include "gateway/router.h"
 #include "mail/ascii.h"
 #include "mail/header/warnings.h"
-#include "node/accounts/account_service.h"
-#include "node/config/settings.h"
+#include "node/accounts/managed_domains.h"
 #include "node/filter/correspondent_records.h"
-#include "node/filter/known_senders.h"
-#include "node/node_parts.h"
 
 namespace node {
 namespace {
@@ -33,16 +28,6 @@ using filter::RecipientRecords;
 
 // A message is compared with each of them.
 constexpr std::size_t kOwnDomainsComparedMax = 16;
-
-Task<Result<>> TellFlood(Node::Parts* parts, std::string account, std::uint64_t senders, filter::FloodLimit limit) {
-  const filter::FloodNotice notice{.account = account,
-                                   .postmaster = PostmasterOf(parts->config),
-                                   .id = base::RandomHex(8),
-                                   .now = parts->world.clock->WallNow(),
-                                   .senders = senders,
-                                   .quiet = filter::FloodRecord::kQuietWindows * limit.window};
-  return TellUserAndPostmaster(parts, std::move(account), notice.id, filter::ComposeFloodNotice(notice));
-}
 
 // Replaces an outdated record among the values by a current one.
 Task<Result<>> UpdateSavedAddresses(collections::Collections* books, store::AccountId id, store::ValueListing* values) {
@@ -75,18 +60,18 @@ RecipientKeys RecipientKeysOf(const NodeConfig& config) {
           .domain_aliases = config.domain_aliases};
 }
 
-RecipientChecks::RecipientChecks(Node::Parts* parts)
-    : parts_(parts),
+RecipientChecks::RecipientChecks(World world)
+    : world_(std::move(world)),
       floods_(
-          {.mail = parts->mail.get(),
-           .clock = parts->world.clock,
-           .floods = &parts->metrics.AddCounter("posthorn_filter_floods", "Subscription floods that were reported."),
+          {.mail = world_.mail,
+           .clock = world_.clock,
+           .floods = &world_.metrics->AddCounter("posthorn_filter_floods", "Subscription floods that were reported."),
            .on_written = std::bind_front(&RecipientChecks::Refresh, this),
-           .tell = std::bind_front(TellFlood, parts)}),
-      judge_({.senders = parts->known_senders.get(), .store = this, .clock = parts->world.clock}) {
+           .tell = world_.tell}),
+      judge_({.senders = world_.senders, .store = this, .clock = world_.clock}) {
   // The filter has called Load() for the recipients of a message before it asks this.
-  parts->known_senders->SetSavedContacts([this](std::string_view account, std::string_view address) {
-    const std::optional<store::AccountId> id = parts_->mail->FindKnownAccount(account);
+  world_.senders->SetSavedContacts([this](std::string_view account, std::string_view address) {
+    const std::optional<store::AccountId> id = world_.mail->FindKnownAccount(account);
     return id && cache_.HasSaved(*id, address);
   });
 }
@@ -100,7 +85,7 @@ void RecipientChecks::FollowDomains() {
   NodeConfig configured;
   configured.domains = keys_.domains;
   configured.domain_aliases = keys_.domain_aliases;
-  const NodeConfig all = parts_->accounts->domains().AddTo(configured);
+  const NodeConfig all = world_.domains->AddTo(configured);
   filter::RecipientJudge::Settings settings{.finds_impersonation = keys_.finds_impersonation,
                                             .colleague_names_max = keys_.colleague_names_max,
                                             .flood = {keys_.flood_senders, keys_.flood_window}};
@@ -114,8 +99,9 @@ void RecipientChecks::FollowDomains() {
       own->second.emplace_back(filter::OwnedDomainOf(alias));
     listed.insert(std::move(alias));
   }
-  settings.is_served = [listed = std::move(listed), is_managed = parts_->accounts->domains().Test()](
-                           std::string_view domain) { return listed.contains(domain) || is_managed(domain); };
+  settings.is_served = [listed = std::move(listed), is_managed = world_.domains->Test()](std::string_view domain) {
+    return listed.contains(domain) || is_managed(domain);
+  };
   judge_.SetSettings(std::move(settings));
 }
 
@@ -127,14 +113,14 @@ Task<std::vector<RecipientRecords>> RecipientChecks::Load(std::vector<std::strin
   for (const std::string& account : accounts) {
     std::optional<RecipientRecords> cached = FindCached(account);
     if (!cached)
-      co_return co_await async::WaitOn(parts_->executor(), [this, accounts] { return ReadMissing(accounts); });
+      co_return co_await async::WaitOn(world_.mail->home(), [this, accounts] { return ReadMissing(accounts); });
     all.push_back(*std::move(cached));
   }
   co_return all;
 }
 
 std::optional<RecipientRecords> RecipientChecks::FindCached(const std::string& account) {
-  const std::optional<store::Recipient> known = parts_->mail->FindKnownRecipient(account);
+  const std::optional<store::Recipient> known = world_.mail->FindKnownRecipient(account);
   if (!known) return std::nullopt;
   std::optional<RecipientRecords> cached = cache_.Find(known->id, known->values_revision);
   const bool has_no_values = !cached && known->values_revision == store::kNoRevision;
@@ -147,7 +133,7 @@ Task<std::vector<RecipientRecords>> RecipientChecks::ReadMissing(std::vector<std
   std::erase_if(missing, [this](const std::string& account) { return FindCached(account).has_value(); });
   // Shared with the reads, which may outlast this.
   const auto ids = std::make_shared<std::map<std::string, store::AccountId>>();
-  co_await parts_->correspondents->ReadEach(std::move(missing), [this, ids](store::AccountId id, std::string account) {
+  co_await world_.correspondents->ReadEach(std::move(missing), [this, ids](store::AccountId id, std::string account) {
     ids->emplace(std::move(account), id);
     return Refresh(id);
   });
@@ -156,36 +142,36 @@ Task<std::vector<RecipientRecords>> RecipientChecks::ReadMissing(std::vector<std
   for (const std::string& account : accounts) {
     // An older revision is better than nothing.
     const auto read = ids->find(account);
-    const auto id = read == ids->end() ? parts_->mail->FindKnownAccount(account) : read->second;
+    const auto id = read == ids->end() ? world_.mail->FindKnownAccount(account) : read->second;
     all.push_back(id ? cache_.Find(*id).value_or(RecipientRecords{.id = *id}) : RecipientRecords());
   }
   co_return all;
 }
 
 Task<void> RecipientChecks::Refresh(store::AccountId id) {
-  Result<store::ValueListing> values = co_await parts_->mail->ListValues(id, "filter/");
+  Result<store::ValueListing> values = co_await world_.mail->ListValues(id, "filter/");
   if (!values) co_return;
   // After a failure the entry counts as an older revision, so that the next message tries again.
-  if (!co_await UpdateSavedAddresses(parts_->collections.get(), id, &*values)) values->revision -= 1;
+  if (!co_await UpdateSavedAddresses(world_.collections, id, &*values)) values->revision -= 1;
   cache_.Put(id, *values);
 }
 
 void RecipientChecks::SaveContacts(const std::string& account, store::AccountId id,
                                    std::vector<filter::Sighting> sightings) {
   if (id != store::AccountId()) cache_.AddUnsaved(id, sightings);
-  parts_->correspondents->SaveContacts(account, std::move(sightings));
+  world_.correspondents->SaveContacts(account, std::move(sightings));
 }
 
 void RecipientChecks::CountSignUp(store::AccountId id, filter::SignUp sign_up, filter::FloodLimit limit) {
-  async::PostTo(parts_->executor(), [this, id, sign_up, limit] { floods_.Count(id, sign_up, limit); });
+  async::PostTo(world_.mail->home(), [this, id, sign_up, limit] { floods_.Count(id, sign_up, limit); });
 }
 
 void RecipientChecks::SeeOwnName(store::AccountId id, std::string name_key) {
-  parts_->accounts->colleague_names()->SeeSentName(id, name_key);
+  world_.colleague_names->SeeSentName(id, name_key);
 }
 
 bool RecipientChecks::HasColleague(std::string_view domain, std::string_view name_key, std::uint64_t names_max) const {
-  return accounts::HasColleagueNamed(parts_->mail->site_table(), domain, name_key, names_max);
+  return accounts::HasColleagueNamed(world_.mail->site_table(), domain, name_key, names_max);
 }
 
 // ---- Commands ----
@@ -196,13 +182,13 @@ void RecipientChecks::AddCommands(admin::CommandTable* table) {
 }
 
 admin::Answer RecipientChecks::ShowFlood(admin::op::FloodShow request) {
-  ASSIGN_OR_CO_RETURN(store::Account account, co_await parts_->commands->users()->FindNamedAccount(request.address));
+  ASSIGN_OR_CO_RETURN(store::Account account, co_await world_.find_named_account(request.address));
   co_return co_await DescribeFlood(std::move(account));
 }
 
 admin::Answer RecipientChecks::EndFlood(admin::op::FloodEnd request) {
-  ASSIGN_OR_CO_RETURN(store::Account account, co_await parts_->commands->users()->FindNamedAccount(request.address));
-  CO_RETURN_IF_ERROR(co_await gateway::UpdateRecord<filter::FloodRecord>(parts_->mail.get(), account.id, {},
+  ASSIGN_OR_CO_RETURN(store::Account account, co_await world_.find_named_account(request.address));
+  CO_RETURN_IF_ERROR(co_await gateway::UpdateRecord<filter::FloodRecord>(world_.mail, account.id, {},
                                                                          [](std::optional<filter::FloodRecord>& flood) {
                                                                            if (flood) flood->is_dismissed = true;
                                                                            return Result<>();
@@ -212,11 +198,10 @@ admin::Answer RecipientChecks::EndFlood(admin::op::FloodEnd request) {
 }
 
 admin::Answer RecipientChecks::DescribeFlood(store::Account account) {
-  ASSIGN_OR_CO_RETURN(const auto flood,
-                      co_await gateway::ReadRecord<filter::FloodRecord>(parts_->mail.get(), account.id));
+  ASSIGN_OR_CO_RETURN(const auto flood, co_await gateway::ReadRecord<filter::FloodRecord>(world_.mail, account.id));
   const filter::FloodLimit limit = judge_.settings()->FloodLimitOf(account.address);
   boost::json::object answer{{"address", admin::JsonText(account.address)},
-                             {"active", flood && flood->IsOn(limit, parts_->world.clock->WallNow())},
+                             {"active", flood && flood->IsOn(limit, world_.clock->WallNow())},
                              {"folder", mail::kFloodFolder}};
   if (flood && flood->began != base::WallTime()) {
     answer["began"] = admin::JsonTime(flood->began);

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,9 +16,16 @@
 #include "node/config/config.h"
 #include "node/filter/flood_watch.h"
 #include "node/filter/recipient_cache.h"
-#include "node/node.h"
+#include "service/service.h"
+
+namespace accounts {
+class ColleagueNames;
+}
 
 namespace node {
+
+class CorrespondentRecords;
+class ManagedDomains;
 
 struct RecipientKeys {
   bool finds_impersonation = true;
@@ -32,18 +40,31 @@ struct RecipientKeys {
 };
 RecipientKeys RecipientKeysOf(const NodeConfig& config);
 
-// Thread: any for the calls of the interface, the engine's for the others. Made after the known senders; Stop() before
-// the store's.
-class RecipientChecks final : public filter::RecipientStore {
+// Thread: any for the calls of the interface, the engine's for the others. Borrows the parts of its World.
+class RecipientChecks final : public filter::RecipientStore, public service::Service {
  public:
-  explicit RecipientChecks(Node::Parts* parts);
+  struct World {
+    gateway::Client* mail = nullptr;
+    const base::Clock* clock = nullptr;
+    base::MetricsRegistry* metrics = nullptr;
+    filter::KnownSenders* senders = nullptr;
+    CorrespondentRecords* correspondents = nullptr;
+    collections::Collections* collections = nullptr;
+    accounts::ColleagueNames* colleague_names = nullptr;
+    const ManagedDomains* domains = nullptr;
+    // Errors: kInvalid, kNotFound.
+    std::function<async::Task<base::Result<store::Account>>(admin::op::ScopedAddress)> find_named_account;
+    // As in FloodWatch::World.
+    std::function<async::Task<base::Result<>>(std::string account, std::uint64_t senders, filter::FloodLimit)> tell;
+  };
+  explicit RecipientChecks(World world);
 
   filter::RecipientJudge* judge() { return &judge_; }
   void Set(RecipientKeys keys);
   // Commands have added or removed domains.
   void FollowDomains();
   void AddCommands(admin::CommandTable* table);
-  async::Task<void> Stop() { return floods_.Stop(); }
+  async::Task<void> Stop() override { return floods_.Stop(); }
 
   async::Task<std::vector<filter::RecipientRecords>> Load(std::vector<std::string> accounts) override;
   void SaveContacts(const std::string& account, store::AccountId id, std::vector<filter::Sighting> sightings) override;
@@ -60,7 +81,7 @@ class RecipientChecks final : public filter::RecipientStore {
   admin::Answer EndFlood(admin::op::FloodEnd request);
   admin::Answer DescribeFlood(store::Account account);
 
-  Node::Parts* const parts_;
+  const World world_;
   RecipientKeys keys_;
   RecipientCache cache_;
   FloodWatch floods_;

@@ -1,16 +1,21 @@
 // Mail from a node to the people who run the site.
 #pragma once
 
+#include <functional>
 #include <string>
 
+#include "accounts/site.h"
 #include "async/asio.h"
 #include "base/result.h"
-#include "node/node.h"
 
 namespace node {
 
-// Queues the text for each account with the role `admin`, or for the postmaster if there is none. After an error some
-// of them may lack it, so the caller tries again.
-async::Task<base::Result<>> MailAdministrators(Node::Parts* parts, std::string subject, std::string text);
+// Queues one mail for all accounts with the role `admin`, or for the postmaster if there is none. Nobody has it after
+// an error, so another try gives nobody a second copy.
+async::Task<base::Result<>> MailAdministrators(const accounts::Site* site, std::string postmaster, std::string subject,
+                                               std::string text);
+
+// MailAdministrators() for one site.
+using AdministratorMail = std::function<async::Task<base::Result<>>(std::string subject, std::string text)>;
 
 }  // namespace node

@@ -31,7 +31,7 @@ async::Task<std::string> WhyArchiveIsUnusable(const accounts::Site* site, std::s
 
 }  // namespace
 
-async::Task<admin::Findings> FindUnusableArchives(const accounts::Site* site) {
+async::Task<service::Findings> FindUnusableArchives(const accounts::Site* site) {
   std::set<std::string> archives;
   for (std::string& archive : site->addresses()->ArchivesOf({})) archives.insert(std::move(archive));
   if (const auto domains = co_await accounts::ListAllRows<accounts::Domain>(site->mail)) {
@@ -39,11 +39,11 @@ async::Task<admin::Findings> FindUnusableArchives(const accounts::Site* site) {
       if (!domain.archive.empty()) archives.insert(domain.archive);
     }
   }
-  admin::Findings findings;
+  service::Findings findings;
   for (const std::string& archive : archives) {
     const std::string why = co_await WhyArchiveIsUnusable(site, archive);
     if (why.empty()) continue;
-    findings.push_back({.code = admin::FindingCode::kArchiveUnusable,
+    findings.push_back({.code = service::FindingCode::kArchiveUnusable,
                         .subject = archive,
                         .detail = fmt::format("the archive {} gets no copies, because {}", archive, why)});
   }

@@ -2,12 +2,12 @@
 #pragma once
 
 #include "accounts/site.h"
-#include "admin/findings/finding.h"
+#include "service/finding.h"
 
 namespace node {
 
 // Warns of the local archives that cannot take the next copy. One whose partition is unavailable is left out.
 // Thread: the engine's.
-async::Task<admin::Findings> FindUnusableArchives(const accounts::Site* site);
+async::Task<service::Findings> FindUnusableArchives(const accounts::Site* site);
 
 }  // namespace node

@@ -7,15 +7,17 @@
 
 #include <fmt/format.h>
 
-#include "accounts/site.h"
-#include "async/deadline.h"
 #include "base/log.h"
 #include "base/text.h"
-#include "node/accounts/account_service.h"
-#include "node/health/administrator_mail.h"
-#include "node/node_parts.h"
 
 namespace node {
+namespace {
+
+void LogFailedFindingMail(const base::Error& error) {
+  base::LogWarning("finding_notice_failed", {{"why", error.message()}});
+}
+
+}  // namespace
 
 std::chrono::milliseconds FindingRound() {
   constexpr std::uint32_t kRoundMilliseconds = 60'000;
@@ -24,50 +26,55 @@ std::chrono::milliseconds FindingRound() {
       base::ParseNumber<std::uint32_t>(given == nullptr ? "" : given).value_or(kRoundMilliseconds));
 }
 
-FindingWatch::FindingWatch(Node::Parts* parts) : parts_(parts), tasks_(parts->executor(), "finding watch") {
-  for (const admin::FindingKind& kind : admin::FindingKinds()) {
-    parts->metrics.AddCallback(
+FindingWatch::FindingWatch(World world) : world_(std::move(world)), own_(world_.executor, world_.site->clock) {
+  for (const service::FindingKind& kind : service::FindingKinds()) {
+    world_.metrics->AddCallback(
         "posthorn_findings", "Findings of the whole site with this code, counted every minute.",
         [this, code = kind.code] { return static_cast<double>(latest_.Count(code)); },
-        fmt::format(R"(code="{}",severity="{}")", kind.name, admin::ToString(kind.severity)));
+        fmt::format(R"(code="{}",severity="{}")", kind.name, service::ToString(kind.severity)));
   }
 }
 
-async::Task<void> FindingWatch::Run() {
+std::vector<service::Job> FindingWatch::Jobs() {
+  return {{.name = "mail about findings",
+           .first_after = FindingRound(),
+           .retry_min = FindingRound(),
+           .retry_max = FindingRound(),
+           .log_failure = LogFailedFindingMail,
+           .run = [this] { return RunRound(); }}};
+}
+
+async::Task<base::Result<service::NextRun>> FindingWatch::RunRound() {
   const admin::ClusterHealth::Question question{.patience = admin::OwnFindings::kThorough, .wants_space = false};
-  for (bool has_failed = false;;) {
-    co_await async::Sleep(FindingRound());
-    admin::Assessment assessment = co_await parts_->cluster_commands->Assess(question);
-    latest_ = std::move(assessment.findings);
-    const base::Result<> mailed = co_await MailNews(assessment.has_all_nodes);
-    if (!mailed && !has_failed) base::LogWarning("finding_notice_failed", {{"why", mailed.error().message()}});
-    has_failed = !mailed;
+  admin::Assessment assessment = co_await world_.assess(question);
+  latest_ = std::move(assessment.findings);
+  if (world_.may_mail()) {
+    CO_RETURN_IF_ERROR(co_await MailNews(assessment.has_all_nodes));
+  } else {
+    news_ = admin::FindingNews();
+    unsaved_.reset();
   }
+  co_return service::NextRun::After(FindingRound());
 }
 
 async::Task<base::Result<>> FindingWatch::MailNews(bool has_all_nodes) {
   using admin::MailedFindings;
-  // An empty node must write nothing, or it could not join a cluster.
-  if (!parts_->accounts->IsCoordinator() || parts_->join_gate->WasClosed()) {
-    news_ = admin::FindingNews();
-    unsaved_.reset();
-    co_return base::Result<>();
-  }
-  if (!unsaved_) {
-    const MailedFindings mailed =
-        accounts::FindRow<MailedFindings>(parts_->mail->site_table(), MailedFindings::kKey).value_or(MailedFindings());
-    admin::FindingNews::Round round = news_.Advance(latest_, has_all_nodes, mailed);
-    if (round.mailed == mailed) co_return base::Result<>();
-    if (round.has_mail())
-      CO_RETURN_IF_ERROR(co_await MailAdministrators(parts_, round.Subject(parts_->config.HostName()), round.Text()));
+  // A full volume may refuse the record and still take mail, so an unsaved record holds no further news back.
+  const MailedFindings mailed =
+      unsaved_.value_or(accounts::FindRow<MailedFindings>(world_.site->mail->site_table(), MailedFindings::kKey)
+                            .value_or(MailedFindings()));
+  admin::FindingNews::Round round = news_.Advance(latest_, has_all_nodes, mailed);
+  if (round.has_mail()) {
+    CO_RETURN_IF_ERROR(co_await world_.mail(round.Subject(world_.config->HostName()), round.Text()));
     unsaved_ = std::move(round.mailed);
   }
+  if (!unsaved_) co_return base::Result<>();
   const auto replace = [this](std::optional<MailedFindings>& row) {
     row = unsaved_;
     return base::Result<>();
   };
-  CO_RETURN_IF_ERROR(co_await accounts::UpdateRow<MailedFindings>(parts_->accounts->site(),
-                                                                  std::string(MailedFindings::kKey), replace));
+  CO_RETURN_IF_ERROR(
+      co_await accounts::UpdateRow<MailedFindings>(world_.site, std::string(MailedFindings::kKey), replace));
   unsaved_.reset();
   co_return base::Result<>();
 }

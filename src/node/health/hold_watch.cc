@@ -11,8 +11,8 @@
 namespace node {
 namespace {
 
-using admin::FindingCode;
 using queue::Hold;
+using service::FindingCode;
 
 // A smaller number is normal where an administrator or the filter is at work, or spam meets a full mailbox.
 constexpr std::uint64_t kManyRecipients = 1000;
@@ -61,8 +61,8 @@ std::string ExampleOf(const queue::MailQueue& queue, Hold hold) {
 
 }  // namespace
 
-admin::Findings FindingsOfHolds(const queue::MailQueue& queue) {
-  admin::Findings findings;
+service::Findings FindingsOfHolds(const queue::MailQueue& queue) {
+  service::Findings findings;
   for (const HoldWarning& warning : kHoldWarnings) {
     if (queue.CountHeld(warning.hold) < warning.recipients_min) continue;
     // The text has no count, so that the nodes of a cluster agree on it while mail is coming.

@@ -4,22 +4,20 @@
 #include <optional>
 #include <string>
 
-#include "admin/findings/finding.h"
+#include "mffs/volume.h"
 #include "node/node.h"
+#include "replog/chunks/chunk_store.h"
+#include "service/finding.h"
+#include "store/mail_store.h"
 
 namespace node {
 
-admin::Findings FindingsOfVolume(const Node::Parts& parts);
-admin::Findings FindingsOfIndexes(const Node::Parts& parts);
-admin::Findings FindingsOfDelivery(const Node::Parts& parts);
-admin::Findings FindingsOfFilter(const Node::Parts& parts);
-// Returns why the node defers mail although it is healthy: it is empty, or overloaded.
-admin::Findings FindingsOfAdmission(const Node::Parts& parts);
-// Returns the findings about the clock and the certificates.
-admin::Findings FindingsOfSystem(const Node::Parts& parts);
+service::Findings FindingsOfVolume(const mffs::Volume& volume);
+service::Findings FindingsOfIndexes(const store::MailStore& store, const replog::ChunkStatus& chunks);
+service::Findings FindingsOfDelivery(const Node::Parts& parts);
+service::Findings FindingsOfFilter(const Node::Parts& parts);
+// Returns why the node defers mail although it is healthy: its cluster lacks accounts.
+service::Findings FindingsOfAdmission(const Node::Parts& parts);
 
-// These return nothing unless the state holds.
-std::optional<std::string> WhyMailIsDeferredForSpace(const Node::Parts& parts);
-std::optional<std::string> WhyQuarantineGrows(const Node::Parts& parts);
 
 }  // namespace node

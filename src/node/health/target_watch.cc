@@ -2,10 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "async/deadline.h"
 #include "node/backup/backup_service.h"
 #include "node/health/finding_watch.h"
-#include "node/node_parts.h"
 
 namespace node {
 namespace {
@@ -16,29 +14,37 @@ constexpr int kRoundsUntilEarlyListing = 3;
 
 }  // namespace
 
-async::Task<void> TargetWatch::Run() {
-  for (int rounds = kRoundsUntilEarlyListing;;) {
-    co_await async::Sleep(rounds * FindingRound());
-    co_await ListTarget();
-    rounds = failure_ ? kRoundsUntilEarlyListing : kRoundsBetweenListings;
-  }
+service::Job TargetWatch::ListingJob() {
+  const service::Duration early = kRoundsUntilEarlyListing * FindingRound();
+  return {.name = "check of the backup target",
+          .first_after = early,
+          .retry_min = early,
+          .retry_max = early,
+          .has_own_finding = true,
+          .run = [this] { return CheckTarget(); }};
 }
 
-admin::Findings TargetWatch::Findings() const {
-  admin::Findings findings;
+service::Findings TargetWatch::Findings() const {
+  service::Findings findings;
   if (!failure_ || WhatToWatch() != failure_->watched) return findings;
-  admin::AddFinding(admin::FindingCode::kBackupTargetLost,
-                    fmt::format("the backups at {} cannot be listed: {}", parts_->config.backup_target, failure_->why),
-                    &findings);
+  service::AddFinding(service::FindingCode::kBackupTargetLost,
+                      fmt::format("the backups at {} cannot be listed: {}", config_->backup_target, failure_->why),
+                      &findings);
   return findings;
 }
 
 std::optional<TargetWatch::Watched> TargetWatch::WhatToWatch() const {
-  const BackupRules rules = parts_->backups->Rules();
+  const BackupRules rules = backups_->Rules();
   const WorkOutcome* const last = rules.record.LastGood(WorkKind::kRun, rules.target);
   // Without a schedule, root may run the backups with files that the node cannot read.
-  if (rules.runs.is_empty() || last == nullptr || !parts_->backups->IsRunner()) return std::nullopt;
+  if (rules.runs.is_empty() || last == nullptr || !backups_->IsRunner()) return std::nullopt;
   return Watched{.target = rules.target, .last_run = last->began};
+}
+
+async::Task<base::Result<service::NextRun>> TargetWatch::CheckTarget() {
+  co_await ListTarget();
+  if (failure_) co_return base::Error(base::Errc::kIo, failure_->why);
+  co_return service::NextRun::After(kRoundsBetweenListings * FindingRound());
 }
 
 async::Task<void> TargetWatch::ListTarget() {
@@ -47,8 +53,8 @@ async::Task<void> TargetWatch::ListTarget() {
     failure_.reset();
     co_return;
   }
-  BackupJobs* const jobs = parts_->backups->jobs();
-  const base::Result<BackupJobs::Job> made = jobs->Make(BackupJob::Kind::kListing, parts_->backups->self(), "node");
+  BackupJobs* const jobs = backups_->jobs();
+  const base::Result<BackupJobs::Job> made = jobs->Make(BackupJob::Kind::kListing, backups_->self(), "node");
   // The node is stopping, or the console's listings take all places.
   if (!made) co_return;
   const BackupJobs::Job& job = *made;

@@ -6,24 +6,26 @@
 #include <optional>
 #include <string>
 
-#include "admin/findings/finding.h"
 #include "async/asio.h"
 #include "base/clock.h"
-#include "node/node.h"
+#include "node/config/config.h"
+#include "service/finding.h"
+#include "service/service.h"
 
 namespace node {
+
+class BackupService;
 
 // The node that runs the schedule lists the target's backups in a job, as the console does. A mount that hangs thus
 // blocks no thread of the node.
 //
-// Thread: the engine's. It is a part of the BackupService, which runs Run() in one of its tasks.
+// Thread: the engine's. It is a part of the BackupService, and borrows the configuration.
 class TargetWatch {
  public:
-  explicit TargetWatch(Node::Parts* parts) : parts_(parts) {}
+  TargetWatch(BackupService* backups, const NodeConfig* config) : backups_(backups), config_(config) {}
 
-  // Ends only when it is cancelled.
-  async::Task<void> Run();
-  admin::Findings Findings() const;
+  service::Job ListingJob();
+  service::Findings Findings() const;
 
  private:
   // A failed listing says nothing about another target, nor about the time after a later backup.
@@ -40,9 +42,11 @@ class TargetWatch {
 
   // Returns nothing unless this node runs a schedule whose target has had a complete backup.
   std::optional<Watched> WhatToWatch() const;
+  async::Task<base::Result<service::NextRun>> CheckTarget();
   async::Task<void> ListTarget();
 
-  Node::Parts* parts_;
+  BackupService* const backups_;
+  const NodeConfig* const config_;
   std::optional<Failure> failure_;
 };
 

@@ -2,28 +2,44 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "async/task_group.h"
+#include "accounts/site.h"
+#include "admin/accounts/forwarding.h"
+#include "admin/control/command_table.h"
 #include "base/bounded_table.h"
+#include "base/random.h"
 #include "gateway/due_work.h"
 #include "jmap/api/api.h"
 #include "jmap/submission/sender.h"
-#include "node/node.h"
+#include "node/config/config.h"
+#include "node/sessions/session_threads.h"
+#include "service/service.h"
 
 namespace node {
 
-// Thread: the engine's. Borrows all that it is given. Start() once, and await Stop() before the store stops.
+// Thread: the engine's. Borrows all that it is given.
 class SendingService {
  public:
-  SendingService(Node::Parts* parts, jmap::Api* api, gateway::DueWork* due_work);
+  struct World {
+    const NodeConfig* config = nullptr;
+    const accounts::Site* site = nullptr;
+    admin::Forwarding* forwarding = nullptr;
+    const SessionThreads* session_threads = nullptr;
+    base::Random* random = nullptr;
+    // The addresses that lead to the account, by the alias files and the site table.
+    std::function<async::Task<base::Result<std::vector<std::string>>>(std::string account)> aliases_of;
+    std::function<admin::Answer(std::string mail_id)> trace;  // The result of trace.find.
+  };
+
+  SendingService(World parts, jmap::Api* api, gateway::DueWork* due_work);
 
   const jmap::SendingWorld& world() const { return world_; }
 
-  void Start() { tasks_.Spawn(ReviewAfterSiteChanges()); }
-  async::Task<void> Stop() { return tasks_.Stop(); }
+  service::Job ReviewJob();
 
  private:
   // Finding them reads all address tables, so they are kept until one of those changes.
@@ -36,14 +52,13 @@ class SendingService {
 
   jmap::SendingWorld MakeWorld();
   async::Task<base::Result<std::vector<std::string>>> FindOtherAddresses(store::Account account);
-  async::Task<void> ReviewAfterSiteChanges();
+  async::Task<base::Result<service::NextRun>> Review();
 
-  Node::Parts* const parts_;
+  const World parts_;
   gateway::DueWork* const due_work_;
   const jmap::SendingWorld world_;
   const jmap::Sender sender_{&world_};
   base::BoundedTable<OtherAddresses> other_addresses_{kAccountsRememberedMax};
-  async::TaskGroup tasks_;
 };
 
 }  // namespace node

@@ -9,9 +9,6 @@
 
 #include <fmt/format.h>
 
-#include "node/node_parts.h"
-#include "node/outgoing/queue_runner.h"
-
 namespace node {
 namespace {
 
@@ -31,21 +28,20 @@ std::string WhyMailWaitsFor(const queue::DestinationStatus& hop) {
 
 }  // namespace
 
-void ApplyNextHopLimits(Node::Parts* parts) {
-  const std::uint32_t queues = parts->queue_runner ? parts->queue_runner->queue_count() : 0;
-  parts->queue->SetCaps(parts->next_hops.CapsOfOneIn(std::max(queues, 1u)));
+void ApplyNextHopLimits(const deliver::NextHopTable& table, std::uint32_t queue_count, queue::MailQueue* queue) {
+  queue->SetCaps(table.CapsOfOneIn(std::max(queue_count, 1u)));
 }
 
-admin::Findings NextHopFindings(const Node::Parts& parts) {
-  admin::Findings findings;
-  for (const std::string& server : parts.next_hops.Named()) {
-    const std::optional<queue::DestinationStatus> hop = parts.queue->Destination(server);
+void AddNextHopFindings(const deliver::NextHopTable& table, const queue::MailQueue& queue,
+                        service::Findings* findings) {
+  const std::size_t size_max = findings->size() + kNextHopWarningsMax;
+  for (const std::string& server : table.Named()) {
+    const std::optional<queue::DestinationStatus> hop = queue.Destination(server);
     std::string why = hop ? WhyMailWaitsFor(*hop) : "";
     if (!why.empty())
-      findings.push_back({.code = admin::FindingCode::kNextHopFailing, .subject = server, .detail = std::move(why)});
-    if (findings.size() == kNextHopWarningsMax) break;
+      findings->push_back({.code = service::FindingCode::kNextHopFailing, .subject = server, .detail = std::move(why)});
+    if (findings->size() == size_max) break;
   }
-  return findings;
 }
 
 }  // namespace node

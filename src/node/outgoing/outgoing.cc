@@ -9,6 +9,8 @@
 #include "net/ip_text.h"
 #include "net/measured_resolver.h"
 #include "net/tls_session_cache.h"
+#include "node/dns/dns_records.h"
+#include "node/outgoing/next_hop_status.h"
 #include "node/outgoing/outgoing_metrics.h"
 #include "node/outgoing/outgoing_resolver.h"
 
@@ -59,7 +61,8 @@ OutgoingLimits OutgoingLimitsOf(const NodeConfig& config) {
           .scripts = {config.sieve_recipients_per_hour, config.queue_lifetime / 2}};
 }
 
-base::Result<std::unique_ptr<Outgoing>> Outgoing::Make(const NodeConfig& config, World world) {
+base::Result<std::unique_ptr<Outgoing>> Outgoing::Make(World world) {
+  const NodeConfig& config = *world.config;
   std::unique_ptr<Outgoing> outgoing(new Outgoing(config, std::move(world)));
   RETURN_IF_ERROR(outgoing->Prepare(config));
   return outgoing;
@@ -185,10 +188,15 @@ void Outgoing::SetLimits(const OutgoingLimits& limits) {
 
 void Outgoing::Start() {
   sweep_.Start();
-  tls_->Start();
   courier_->Start();
   callouts_->Start();
   dispatcher_->Start();
+}
+
+void Outgoing::AddFindings(service::Findings* findings) const {
+  AddNextHopFindings(*world_.table, *world_.queue, findings);
+  if (!tls_->why_no_dane().empty() && SmarthostOf(*world_.config).empty())
+    service::AddFinding(service::FindingCode::kDaneIneffective, tls_->why_no_dane(), findings);
 }
 
 async::Task<void> Outgoing::Stop() {

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "async/asio.h"
 #include "async/worker_pool.h"
@@ -25,6 +26,8 @@
 #include "node/config/config.h"
 #include "node/outgoing/outgoing_tls.h"
 #include "queue/mail_queue.h"
+#include "service/finding.h"
+#include "service/service.h"
 
 namespace node {
 
@@ -41,13 +44,14 @@ struct OutgoingLimits {
 };
 OutgoingLimits OutgoingLimitsOf(const NodeConfig& config);
 
-// Thread: the node's shard. Life: Start(), then Stop() before destruction.
-class Outgoing {
+// Thread: the node's shard.
+class Outgoing final : public service::Service {
  public:
   // What it stands on; all borrowed. The table may be replaced between two tasks, and connections made from then on
   // have the new settings.
   struct World {
     async::Executor executor;
+    const NodeConfig* config = nullptr;  // A reload changes it in place.
     const base::Clock* clock = nullptr;
     base::MetricsRegistry* metrics = nullptr;
     queue::MailQueue* queue = nullptr;
@@ -66,13 +70,15 @@ class Outgoing {
     deliver::EnvelopeRecorder recorder{};
   };
   // Errors: one sentence that names the key of the configuration, or says what is missing.
-  static base::Result<std::unique_ptr<Outgoing>> Make(const NodeConfig& config, World world);
+  static base::Result<std::unique_ptr<Outgoing>> Make(World world);
 
   // Before Start(). Borrowed.
   void SetLateJudge(deliver::LateJudge* judge) { dispatcher_->SetLateJudge(judge); }
   void SetWithdrawn(deliver::held::WithdrawnRecipients withdrawn) { dispatcher_->SetWithdrawn(std::move(withdrawn)); }
   void SetKeepForHolds(deliver::KeepForHolds keep) { dispatcher_->SetKeepForHolds(std::move(keep)); }
-  void Start();
+  void Start() override;
+  std::vector<service::Job> Jobs() override { return tls_->Jobs(); }
+  void AddFindings(service::Findings* findings) const override;
   // For the next deliveries and call-outs.
   void SetLimits(const OutgoingLimits& limits);
   // For questions from now on.
@@ -81,10 +87,9 @@ class Outgoing {
   async::Task<void> Drain() { return dispatcher_->Drain(); }
   void Resume() { dispatcher_->Resume(); }
   // Gives back what is under way, says goodbye to idle connections.
-  async::Task<void> Stop();
+  async::Task<void> Stop() override;
 
   deliver::tls_policy::Policies* tls_policies() { return tls_->policies(); }
-  const std::string& why_no_dane() const { return tls_->why_no_dane(); }
   const deliver::RemoteCourier& courier() const { return *courier_; }
   // The one that is in force, also after SetResolver().
   net::Resolver* resolver() { return resolver_.get(); }

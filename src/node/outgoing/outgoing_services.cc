@@ -67,20 +67,20 @@ async::Task<base::Result<std::shared_ptr<net::Resolver>>> FreshResolver(Node::Pa
   co_return Shared(**std::move(made));
 }
 
-bool LeavesSiteToAnother(const Node::Parts* parts) {
-  return parts->cluster->IsHosting() && !parts->replicas->serves();
+void ShareNextHopLimits(Node::Parts* parts) {
+  const std::uint32_t queue_count = parts->queue_runner ? parts->queue_runner->queue_count() : 0;
+  ApplyNextHopLimits(parts->next_hops, queue_count, parts->queue.get());
 }
 
 void MakeSigner(Node::Parts* parts) {
   const bool is_scripted = parts->world.resolver != nullptr;
   parts->fresh_resolver = std::bind_front(FreshResolver, parts, is_scripted);
-  parts->signing_keys = std::make_unique<deliver::KeyRing>(
-      deliver::KeyRing::World{.executor = parts->executor(),
-                              .store = parts->store.get(),
-                              .clock = parts->world.clock,
-                              .worker = &parts->file_worker,
-                              .fresh_resolver = parts->fresh_resolver,
-                              .is_kept_elsewhere = std::bind_front(LeavesSiteToAnother, parts)});
+  parts->signing_keys =
+      std::make_unique<deliver::KeyRing>(deliver::KeyRing::World{.store = parts->store.get(),
+                                                                 .clock = parts->world.clock,
+                                                                 .worker = &parts->file_worker,
+                                                                 .fresh_resolver = parts->fresh_resolver});
+  parts->services.Add(service::Phase::kDelivery, parts->signing_keys.get());
   const auto postmaster = mail::Address::Parse(PostmasterOf(parts->config), mail::kStoredAddress);
   parts->mail_signer = std::make_unique<deliver::MailSigner>(deliver::MailSigner::World{
       .executor = parts->executor(),
@@ -203,35 +203,35 @@ base::Result<> MakeOutgoing(Node::Parts* parts) {
   if (parts->world.resolver == nullptr) {
     parts->reloader.Add("dns", [parts](const NodeConfig& effective) { return PrepareDns(parts, effective); });
   }
-  ASSIGN_OR_RETURN(
-      parts->outgoing,
-      Outgoing::Make(config, {.executor = parts->executor(),
-                              .clock = parts->world.clock,
-                              .metrics = &parts->metrics,
-                              .queue = parts->queue.get(),
-                              .store = parts->store.get(),
-                              .notices = parts->notices.get(),
-                              .table = &parts->next_hops,
-                              .worker = &parts->file_worker,
-                              .resolver = std::move(parts->world.resolver),
-                              .signer = parts->mail_signer.get(),
-                              .forwarding = parts->forwarding.get(),
-                              .confirm = ConfirmerOf(parts),
-                              .mail = parts->mail.get(),
-                              .is_in_cluster = [parts] { return parts->cluster->IsHosting(); },
-                              .report_mark = parts->router == nullptr ? "" : parts->volume->id().substr(0, 8),
-                              .rate_limits = &parts->submission_limit,
-                              .recorder = std::bind_front(RecordQueuedEnvelope, parts)}));
+  ASSIGN_OR_RETURN(parts->outgoing,
+                   Outgoing::Make({.executor = parts->executor(),
+                                   .config = &parts->config,
+                                   .clock = parts->world.clock,
+                                   .metrics = &parts->metrics,
+                                   .queue = parts->queue.get(),
+                                   .store = parts->store.get(),
+                                   .notices = parts->notices.get(),
+                                   .table = &parts->next_hops,
+                                   .worker = &parts->file_worker,
+                                   .resolver = std::move(parts->world.resolver),
+                                   .signer = parts->mail_signer.get(),
+                                   .forwarding = parts->forwarding.get(),
+                                   .confirm = ConfirmerOf(parts),
+                                   .mail = parts->mail.get(),
+                                   .is_in_cluster = [parts] { return parts->cluster->IsHosting(); },
+                                   .report_mark = parts->router == nullptr ? "" : parts->volume->id().substr(0, 8),
+                                   .rate_limits = &parts->submission_limit,
+                                   .recorder = std::bind_front(RecordQueuedEnvelope, parts)}));
   parts->reloader.Add("routes", [parts](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
     ASSIGN_OR_RETURN(deliver::NextHopTable table, ReadRoutes(effective));
     return [parts, table = std::move(table)]() mutable {
       table.KeepSettings(parts->next_hops);
       table.SetManaged(parts->accounts->domains().Test());
       parts->next_hops = std::move(table);
-      ApplyNextHopLimits(parts);
+      ShareNextHopLimits(parts);
     };
   });
-  ApplyNextHopLimits(parts);
+  ShareNextHopLimits(parts);
   UseCallouts(parts, config);
   parts->reloader.Add("callouts", [parts](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
     return [parts, effective] { UseCallouts(parts, effective); };
@@ -260,18 +260,22 @@ void MakeHeldMail(Node::Parts* parts) {
                         .node_queues = std::bind_front(RunningNodeQueues, parts),
                         .check_expiry = std::bind_front(accounts::CheckRecipientsNotHeld, parts->accounts->site())},
       parts->config);
+  parts->services.Add(service::Phase::kBackground, parts->held_mail.get());
   parts->waiting_posts = std::make_unique<lists::PostWatch>(
-      lists::PostWatch::World{.executor = parts->executor(),
-                              .queue = parts->queue.get(),
+      lists::PostWatch::World{.queue = parts->queue.get(),
                               .table = &parts->store->site_table(),
                               .clock = parts->world.clock,
                               .metrics = &parts->metrics,
                               .console_url = [parts] { return ConsoleUrlOf(parts->config); },
                               .node_queues = std::bind_front(RunningNodeQueues, parts)});
+  parts->services.Add(service::Phase::kBackground, parts->waiting_posts.get());
   parts->smtp_services.is_list_full = std::bind_front(&lists::PostWatch::IsFull, parts->waiting_posts.get());
   parts->late_judge = std::make_unique<deliver::LateJudge>(
       parts->executor(),
       deliver::QueuedJudging{.queue = parts->queue.get(), .judge = parts->judge, .account_of = account_of});
+  parts->services.Add(service::Phase::kDelivery, parts->late_judge.get());
+  // Remote delivery gives mail to the late judge, so it is added later and stops earlier.
+  parts->services.Add(service::Phase::kDelivery, parts->outgoing.get());
   parts->outgoing->SetLateJudge(parts->late_judge.get());
   parts->outgoing->SetKeepForHolds(KeepForHoldsOf(parts));
   parts->outgoing->SetWithdrawn(WithdrawnRecipientsAt(parts->mail.get()));

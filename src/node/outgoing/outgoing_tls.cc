@@ -26,6 +26,15 @@ constexpr OutgoingTls::Kept kReports{.site_value = "tls/reports", .file = "tls-r
 constexpr std::uint64_t kFileBytesMax = 64u << 20;
 // With a report, for all that a server of the web may do with it.
 constexpr std::chrono::seconds kPostMax{60};
+constexpr std::chrono::minutes kTlsJobsEvery{1};
+
+void LogUnsavedStsPolicies(const base::Error& error) {
+  base::LogInfo("mta_sts_unsaved", {{"why", error.message()}});
+}
+
+void LogUnsavedTlsReports(const base::Error& error) {
+  base::LogInfo("tls_reports_unsaved", {{"why", error.message()}});
+}
 
 base::Result<std::string> ReadKeptFile(const std::string& path) {
   std::error_code error;
@@ -81,8 +90,7 @@ OutgoingTls::OutgoingTls(const NodeConfig& config, World world)
            .metrics = AddTlsPolicyMetrics(world_.metrics),
            .vouches = [this](std::string name, net::DnsType type) { return voucher_.Vouches(std::move(name), type); }},
           TlsPoliciesOf(config)),
-      reports_({.executor = world_.executor,
-                .resolver = world_.resolver,
+      reports_({.resolver = world_.resolver,
                 .clock = world_.clock,
                 .reports = policies_.reports(),
                 .submit = [this](std::string to, std::string text) { return Submit(std::move(to), std::move(text)); },
@@ -93,32 +101,46 @@ OutgoingTls::OutgoingTls(const NodeConfig& config, World world)
                {.organization = config.HostName(),
                 .contact = contact_,
                 .mark = world_.report_mark,
-                .source_of = world_.source_of}),
-      background_(world_.executor, "TLS policies") {}
+                .source_of = world_.source_of}) {}
 
-void OutgoingTls::Start() {
-  background_.Spawn(KeepPolicies());
-  if (!is_dev_) background_.Spawn(WatchDane());
+std::vector<service::Job> OutgoingTls::Jobs() {
+  std::vector<service::Job> jobs{{.name = "TLS reports", .run = [this] { return SendReports(); }},
+                                 {.name = "saving MTA-STS policies",
+                                  .first_after = kSavedEvery,
+                                  .retry_min = kTlsJobsEvery,
+                                  .retry_max = kSavedEvery,
+                                  .log_failure = LogUnsavedStsPolicies,
+                                  .run = [this] { return SavePolicies(); }},
+                                 {.name = "saving TLS reports",
+                                  .first_after = kSavedEvery,
+                                  .retry_min = kTlsJobsEvery,
+                                  .retry_max = kSavedEvery,
+                                  .log_failure = LogUnsavedTlsReports,
+                                  .run = [this] { return SaveReports(); }}};
+  if (!is_dev_) jobs.push_back({.name = "DANE check", .run = [this] { return CheckDane(); }});
+  return jobs;
 }
 
 async::Task<void> OutgoingTls::Stop() {
-  co_await background_.Stop();
-  co_await reports_.Stop();
   co_await policies_.Stop();
-  co_await SavePolicies();
-  co_await SaveReports();
+  if (const auto saved = co_await SavePolicies(); !saved) LogUnsavedStsPolicies(saved.error());
+  if (const auto saved = co_await SaveReports(); !saved) LogUnsavedTlsReports(saved.error());
 }
 
-async::Task<void> OutgoingTls::WatchDane() {
-  for (;;) {
-    base::Result<std::string> why = std::string();
-    if (policies_.options().dane) why = co_await WhyNoDaneWith(&voucher_);
-    why_no_dane_ = why.value_or("");
-    co_await async::Sleep(std::chrono::minutes(1));
-  }
+async::Task<base::Result<service::NextRun>> OutgoingTls::SendReports() {
+  if (!are_reports_loaded_) co_await Load();
+  co_await reports_.Look();
+  co_return service::NextRun::After(kTlsJobsEvery);
 }
 
-async::Task<void> OutgoingTls::KeepPolicies() {
+async::Task<base::Result<service::NextRun>> OutgoingTls::CheckDane() {
+  base::Result<std::string> why = std::string();
+  if (policies_.options().dane) why = co_await WhyNoDaneWith(&voucher_);
+  why_no_dane_ = why.value_or("");
+  co_return service::NextRun::After(kTlsJobsEvery);
+}
+
+async::Task<void> OutgoingTls::Load() {
   base::Result<std::string> saved = co_await Read(&kPolicies);
   // Of the time when the first node was alone.
   if (!saved.has_value() && world_.is_in_cluster()) saved = co_await world_.store->GetSiteValue(kPolicies.site_value);
@@ -127,12 +149,6 @@ async::Task<void> OutgoingTls::KeepPolicies() {
   has_saved_reports_ = counted.has_value() && !counted->empty();
   if (has_saved_reports_ && policies_.options().reports) reports_.Load(*counted);
   are_reports_loaded_ = true;
-  reports_.Start();
-  for (;;) {
-    co_await async::Sleep(kSavedEvery);
-    co_await SavePolicies();
-    co_await SaveReports();
-  }
 }
 
 async::Task<base::Result<std::string>> OutgoingTls::Read(const Kept* kept) {
@@ -149,23 +165,22 @@ async::Task<base::Result<>> OutgoingTls::Write(const Kept* kept, std::string tex
 }
 
 // Not before those of the last run are here: they would be lost. Switched off, reports are forgotten.
-async::Task<void> OutgoingTls::SaveReports() {
+async::Task<base::Result<service::NextRun>> OutgoingTls::SaveReports() {
   const bool is_on = policies_.options().reports;
-  if (!are_reports_loaded_ || (!is_on && !has_saved_reports_)) co_return;
-  has_saved_reports_ = is_on;
-  const base::Result<> saved = co_await Write(&kReports, is_on ? reports_.Save() : std::string());
-  if (!saved.has_value()) base::LogInfo("tls_reports_unsaved", {{"why", saved.error().message()}});
+  if (are_reports_loaded_ && (is_on || has_saved_reports_)) {
+    has_saved_reports_ = is_on;
+    CO_RETURN_IF_ERROR(co_await Write(&kReports, is_on ? reports_.Save() : std::string()));
+  }
+  co_return service::NextRun::After(kSavedEvery);
 }
 
-async::Task<void> OutgoingTls::SavePolicies() {
+async::Task<base::Result<service::NextRun>> OutgoingTls::SavePolicies() {
   const std::uint64_t version = policies_.sts()->version();
-  if (version == saved_version_) co_return;
-  const base::Result<> saved = co_await Write(&kPolicies, policies_.sts()->Save());
-  if (saved.has_value()) {
+  if (version != saved_version_) {
+    CO_RETURN_IF_ERROR(co_await Write(&kPolicies, policies_.sts()->Save()));
     saved_version_ = version;
-  } else {
-    base::LogInfo("mta_sts_unsaved", {{"why", saved.error().message()}});
   }
+  co_return service::NextRun::After(kSavedEvery);
 }
 
 async::Task<base::Result<>> OutgoingTls::Post(std::string host, std::string path, std::string file) {

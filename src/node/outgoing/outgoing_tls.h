@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "async/asio.h"
-#include "async/task_group.h"
 #include "base/clock.h"
 #include "base/metrics.h"
 #include "base/result.h"
@@ -17,6 +17,7 @@
 #include "net/dns_voucher.h"
 #include "net/resolver.h"
 #include "node/config/config.h"
+#include "service/service.h"
 #include "store/mail_store.h"
 
 namespace node {
@@ -27,7 +28,7 @@ net::VouchingServers VouchingServersOf(const NodeConfig& config);
 // server on this machine.
 std::string WhyNoDane(const NodeConfig& config);
 
-// Thread: the node's shard. Life: Start(), then Stop() before destruction, while the store still runs.
+// Thread: the node's shard. Await Stop() after its jobs have ended, while the store still runs.
 class OutgoingTls {
  public:
   // All borrowed.
@@ -50,7 +51,7 @@ class OutgoingTls {
 
   OutgoingTls(const NodeConfig& config, World world);
 
-  void Start();
+  std::vector<service::Job> Jobs();
   async::Task<void> Stop();
   // For connections from now on.
   void SetOptions(const deliver::tls_policy::PoliciesOptions& options, const net::VouchingServers& servers) {
@@ -69,12 +70,13 @@ class OutgoingTls {
   };
 
  private:
-  async::Task<void> KeepPolicies();
-  async::Task<void> WatchDane();
-  async::Task<void> SavePolicies();
+  async::Task<base::Result<service::NextRun>> SendReports();
+  async::Task<base::Result<service::NextRun>> CheckDane();
+  async::Task<void> Load();
+  async::Task<base::Result<service::NextRun>> SavePolicies();
   async::Task<base::Result<std::string>> Read(const Kept* kept);
   async::Task<base::Result<>> Write(const Kept* kept, std::string text);
-  async::Task<void> SaveReports();
+  async::Task<base::Result<service::NextRun>> SaveReports();
   async::Task<base::Result<>> Post(std::string host, std::string path, std::string file);
   async::Task<base::Result<>> Submit(std::string to, std::string text);
 
@@ -90,7 +92,6 @@ class OutgoingTls {
   std::uint64_t saved_version_ = 0;
   bool are_reports_loaded_ = false;
   bool has_saved_reports_ = false;
-  async::TaskGroup background_;
 };
 
 }  // namespace node

@@ -7,9 +7,12 @@
 
 #include "base/checked_clock.h"
 #include "base/log.h"
-#include "gateway/router.h"
-#include "node/node_parts.h"
+#include "deliver/signing/forwarding.h"
+#include "deliver/signing/key_ring.h"
+#include "node/cluster/shared_config/shared_config.h"
+#include "node/filter/quarantine.h"
 #include "node/outgoing/next_hop_status.h"
+#include "smtp/intake/open_answers.h"
 
 namespace node {
 
@@ -30,13 +33,16 @@ std::uint32_t CountQueues(const std::vector<NodeQueues::Lead>& leads) {
 
 }  // namespace
 
-QueueRunner::QueueRunner(Node::Parts* parts)
-    : parts_(parts), news_(parts->executor()), tasks_(parts->executor(), "queue runner") {}
+QueueRunner::QueueRunner(World world) : world_(std::move(world)) {}
+
+std::vector<service::Job> QueueRunner::Jobs() {
+  return {{.name = "node queues", .trigger = &news_, .run = [this] { return RunQueues(); }}};
+}
 
 NodeQueues QueueRunner::Seam() {
   return {.led_by = std::bind_front(&QueueRunner::Follow, this),
-          .count_attempts = [this](PartitionId partition) { return parts_->queue->CountClaimed(partition); },
-          .shuns = [this] { return !parts_->shared_config->CanUseAll() || (!is_ready_ && tries_ > kTriesMax); },
+          .count_attempts = [this](PartitionId partition) { return world_.queue->CountClaimed(partition); },
+          .shuns = [this] { return !world_.site_values().config->CanUseAll() || (!is_ready_ && tries_ > kTriesMax); },
           .is_over = std::bind_front(&QueueRunner::IsOver, this)};
 }
 
@@ -44,7 +50,7 @@ void QueueRunner::Follow(const std::vector<NodeQueues::Lead>& leads, bool is_in_
   std::vector<gateway::NodeQueue> queues;
   std::set<PartitionId> to_run;
   for (const NodeQueues::Lead& lead : leads) {
-    const bool is_here = lead.leader == parts_->replicas->node();
+    const bool is_here = lead.leader == world_.own_node();
     queues.push_back({.partition = lead.partition,
                       .leader = is_here ? gateway::kThisNode : gateway::NodeNumber(lead.leader.value()),
                       .has_copy = lead.has_copy,
@@ -53,22 +59,22 @@ void QueueRunner::Follow(const std::vector<NodeQueues::Lead>& leads, bool is_in_
                       .busy_percent = lead.busy_percent});
     if (lead.is_run_here) to_run.insert(lead.partition);
   }
-  parts_->router->SetNodeQueues(queues);
+  world_.router->SetNodeQueues(queues);
   if (const std::uint32_t count = CountQueues(leads); std::exchange(queue_count_, count) != count)
-    ApplyNextHopLimits(parts_);
-  const cluster::member::Member* const member = parts_->cluster->member();
+    ApplyNextHopLimits(*world_.next_hops, count, world_.queue);
+  const cluster::member::Member* const member = world_.member();
   // An empty map knows of no older node.
   if (member != nullptr && !member->map().map().nodes.empty()) {
-    parts_->router->SetVersion(member->map().map().VersionInUse());
+    world_.router->SetVersion(member->map().map().VersionInUse());
   }
   for (const PartitionId partition : to_run_) {
-    if (!to_run.contains(partition)) parts_->queue->Rest(partition);
+    if (!to_run.contains(partition)) world_.queue->Rest(partition);
   }
   const bool has_news = to_run != to_run_ || has_queues_ == leads.empty() || (is_in_step && !is_in_step_ && !is_ready_);
   to_run_ = std::move(to_run);
   has_queues_ = !leads.empty();
   is_in_step_ = is_in_step;
-  if (has_news) news_.NotifyAll();
+  if (has_news) news_.Wake();
 }
 
 std::vector<PartitionId> QueueRunner::Running() const {
@@ -76,48 +82,46 @@ std::vector<PartitionId> QueueRunner::Running() const {
 }
 
 bool QueueRunner::IsOver(PartitionId partition) const {
-  const gateway::Leaders& leaders = parts_->router->leaders();
+  const gateway::Leaders& leaders = world_.router->leaders();
   const auto may_come_again = [this](const replog::OpenAnswer& answer) {
-    return base::AgeOf(*parts_->world.clock, answer.accepted) < smtp::OpenAnswersOptions().kept;
+    return base::AgeOf(*world_.clock, answer.accepted) < smtp::OpenAnswersOptions().kept;
   };
   return leaders.IsHere(partition) && !leaders.TakesMail(partition) && leaders.IsIdle(partition) &&
-         parts_->queue->CountClaimed(partition) == 0 && parts_->queue->StatusOf({&partition, 1}).mails == 0 &&
-         std::ranges::none_of(parts_->queue->OpenAnswers(partition), may_come_again);
+         world_.queue->CountClaimed(partition) == 0 && world_.queue->StatusOf({&partition, 1}).mails == 0 &&
+         std::ranges::none_of(world_.queue->OpenAnswers(partition), may_come_again);
 }
 
-async::Task<void> QueueRunner::Run() {
-  for (;;) {
-    if (has_queues_ && is_in_step_) {
-      if (co_await ReadSiteValues()) is_ready_ = true;
-      if (!is_ready_ && tries_++ == kTriesMax) {
-        base::LogError("queue_not_run", {{"why", "the site's keys cannot be read here"},
-                                         {"do", "see `posthorn status`; other nodes run its queue"}});
-      }
+async::Task<base::Result<service::NextRun>> QueueRunner::RunQueues() {
+  if (has_queues_ && is_in_step_) {
+    if (co_await ReadSiteValues()) is_ready_ = true;
+    if (!is_ready_ && tries_++ == kTriesMax) {
+      base::LogError("queue_not_run", {{"why", "the site's keys cannot be read here"},
+                                       {"do", "see `posthorn status`; other nodes run its queue"}});
     }
-    if (to_run_.empty() && parts_->queue->CountClaimed() == 0) couriers_.reset();
-    const std::set<PartitionId> wanted = to_run_;
-    for (const PartitionId partition : wanted) {
-      if (!is_ready_ || !to_run_.contains(partition)) continue;
-      if (!couriers_) couriers_.emplace(&parts_->router->leaders());
-      co_await parts_->queue->Run(partition);
-    }
-    if (wanted == to_run_)
-      co_await news_.WaitFor(has_queues_ ? kBetweenReadings : std::chrono::seconds(std::chrono::hours(1)));
   }
+  if (to_run_.empty() && world_.queue->CountClaimed() == 0) couriers_.reset();
+  const std::set<PartitionId> wanted = to_run_;
+  for (const PartitionId partition : wanted) {
+    if (!is_ready_ || !to_run_.contains(partition)) continue;
+    if (!couriers_) couriers_.emplace(&world_.router->leaders());
+    co_await world_.queue->Run(partition);
+  }
+  const bool has_work = has_queues_ || couriers_.has_value();
+  co_return has_work ? service::NextRun::After(kBetweenReadings) : service::NextRun::WhenWoken();
 }
 
-// What is wrong with the store is told elsewhere.
+// What is wrong with the store is told elsewhere. An error of the job would delay the queues that this node is given.
 async::Task<bool> QueueRunner::ReadSiteValues() {
-  if (parts_->replicas->serves()) {
-    co_await parts_->forwarding->EnsureSecret();
-    base::Ignore(co_await parts_->held_mail->EnsureKey());  // It is tried again in a second.
+  const SiteValues site = world_.site_values();
+  if (world_.is_coordinator()) {
+    co_await site.forwarding->EnsureSecret();
+    base::Ignore(co_await site.held_mail->EnsureKey());  // It is tried again in a second.
     co_return true;
   }
-  if (parts_->begins_service) co_return false;
-  if (!is_ready_) co_await parts_->shared_config->AwaitInForce();
-  if (!parts_->forwarding->has_secret() && !co_await parts_->forwarding->Load()) co_return false;
-  co_return (co_await parts_->signing_keys->Load()).has_value() &&
-      (parts_->forwarding->has_secret() || tries_ >= kTriesMax);
+  if (world_.is_taking_over()) co_return false;
+  if (!is_ready_) co_await site.config->AwaitInForce();
+  if (!site.forwarding->has_secret() && !co_await site.forwarding->Load()) co_return false;
+  co_return (co_await site.signing_keys->Load()).has_value() && (site.forwarding->has_secret() || tries_ >= kTriesMax);
 }
 
 }  // namespace node

@@ -3,29 +3,59 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <vector>
 
 #include "async/asio.h"
-#include "async/notifier.h"
-#include "async/task_group.h"
+#include "base/clock.h"
 #include "cluster/member/copies.h"
+#include "cluster/member/member.h"
+#include "deliver/remote/next_hop_table.h"
 #include "gateway/leaders.h"
-#include "node/node.h"
+#include "gateway/router.h"
+#include "queue/mail_queue.h"
+#include "service/service.h"
+
+namespace deliver {
+class Forwarding;
+class KeyRing;
+}  // namespace deliver
 
 namespace node {
+
+class Quarantine;
+class SharedConfig;
 
 // No mail leaves before the node has what the site's mail needs: its configuration, signing keys, and the secret for
 // forwarded senders. The node that serves changes those; the others read them anew each second.
 //
-// Thread: the node's shard. Borrows the parts. Stop() before the store stops.
-class QueueRunner {
+// Thread: the node's shard. Borrows the parts of its World.
+class QueueRunner final : public service::Service {
  public:
-  explicit QueueRunner(Node::Parts* parts);
+  // These parts hold the site's values in memory.
+  struct SiteValues {
+    SharedConfig* config = nullptr;
+    deliver::KeyRing* signing_keys = nullptr;
+    deliver::Forwarding* forwarding = nullptr;
+    Quarantine* held_mail = nullptr;
+  };
+  struct World {
+    const base::Clock* clock = nullptr;
+    queue::MailQueue* queue = nullptr;
+    gateway::Router* router = nullptr;
+    const deliver::NextHopTable* next_hops = nullptr;
+    // These functions are called only in a cluster, and reach parts that are made later than the runner.
+    std::function<raft::NodeId()> own_node;
+    std::function<const cluster::member::Member*()> member;  // Returns null until the node takes part.
+    std::function<bool()> is_coordinator;
+    std::function<bool()> is_taking_over;
+    std::function<SiteValues()> site_values;
+  };
+  explicit QueueRunner(World world);
 
-  void Start() { tasks_.Spawn(Run()); }
-  async::Task<void> Stop() { return tasks_.Stop(); }
+  std::vector<service::Job> Jobs() override;
 
   // For the cluster.
   cluster::member::NodeQueues Seam();
@@ -37,10 +67,10 @@ class QueueRunner {
  private:
   void Follow(const std::vector<cluster::member::NodeQueues::Lead>& leads, bool is_in_step);
   bool IsOver(replog::PartitionId partition) const;
-  async::Task<void> Run();
+  async::Task<base::Result<service::NextRun>> RunQueues();
   async::Task<bool> ReadSiteValues();
 
-  Node::Parts* const parts_;
+  const World world_;
   std::set<replog::PartitionId> to_run_;
   std::uint32_t queue_count_ = 0;
   bool has_queues_ = false;  // The cluster.
@@ -49,8 +79,7 @@ class QueueRunner {
   std::uint32_t tries_ = 0;  // To become so.
   // Couriers wait for the leaders of mailboxes, as clients do.
   std::optional<gateway::Leaders::Readers> couriers_;
-  async::Notifier news_;
-  async::TaskGroup tasks_;
+  service::Trigger news_;
 };
 
 }  // namespace node

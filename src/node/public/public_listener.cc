@@ -28,7 +28,7 @@ base::Result<> OpenPublicListener(Node::Parts* parts) {
       .head_bytes_max = 32u << 10,  // Enough for the largest access token that the other protocols take.
       .is_reverse_proxy = [parts](std::string_view ip) { return parts->listeners->IsReverseProxy(ip); }};
   parts->public_http = std::make_unique<net::http::Server>(&parts->public_routes, parts->world.clock, options);
-  Service service{
+  ProtocolService service{
       .protocol = "public-http",
       .addresses = parts->config.public_listen,
       .session = [parts](std::unique_ptr<net::Connection> c) { return parts->public_http->Serve(std::move(c)); },

@@ -72,7 +72,6 @@ void MakeAdmission(Node::Parts* parts) {
       parts->buffers->budget_bytes());
   parts->load_watch = std::make_unique<LoadWatch>(
       LoadWatch::World{.executor = parts->executor(),
-                       .clock = parts->world.clock,
                        .admission = parts->admission.get(),
                        .queue = parts->queue.get(),
                        .memory = [parts] { return MemoryInUse(*parts); },
@@ -85,6 +84,7 @@ void MakeAdmission(Node::Parts* parts) {
                              return parts->known_senders ? parts->known_senders->PointsOf(client_ip) : 0;
                            },
                        .metrics = &parts->metrics});
+  parts->services.Add(service::Phase::kBackground, parts->load_watch.get());
 }
 
 }  // namespace node

@@ -137,7 +137,7 @@ base::Result<Listeners::Sockets> Listeners::TakeBound(const std::string& text, s
   return net::ListenSocket::Bind(address, count);
 }
 
-base::Result<> Listeners::Open(const Service& service) {
+base::Result<> Listeners::Open(const ProtocolService& service) {
   for (const std::string& text : service.addresses) {
     ASSIGN_OR_RETURN(Sockets sockets, TakeBound(text, SocketsFor(service.is_for_nodes)));
     addresses_.emplace_back(service.protocol, sockets.front().address());
@@ -149,7 +149,7 @@ base::Result<> Listeners::Open(const Service& service) {
   return {};
 }
 
-void Listeners::Listen(const Service& service, net::ListenSocket socket, Place* place) {
+void Listeners::Listen(const ProtocolService& service, net::ListenSocket socket, Place* place) {
   net::ListenerOptions options;
   options.session = service.session;
   options.refusal_line = service.refusal_line;

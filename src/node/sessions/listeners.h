@@ -18,6 +18,7 @@
 #include "node/config/config.h"
 #include "routing/networks.h"
 #include "routing/problem.h"
+#include "service/service.h"
 
 namespace node {
 
@@ -36,7 +37,7 @@ base::Result<net::ListenAddress> LocalSmtpAddress(const NodeConfig& config);
 net::ConnectionLimitOptions ConnectionLimitsOf(const NodeConfig& config);
 
 // What is served at some addresses.
-struct Service {
+struct ProtocolService {
   std::string protocol;  // For logs, metrics and the start-up message: "smtp".
   std::vector<std::string> addresses;
   net::TlsContext* implicit_tls = nullptr;
@@ -57,8 +58,8 @@ struct Service {
 // Each shard of sessions has its own socket for each address, and its own time-outs: the kernel spreads the
 // connections, and a session stays where it was accepted.
 //
-// Thread: the node's shard. Borrows the clock and TLS contexts. Stop() before destruction.
-class Listeners {
+// Thread: the node's shard. Borrows the clock and TLS contexts.
+class Listeners final : public service::Service {
  public:
   // `session_shards`: of the sessions' own; empty: they run on the node's. None of them runs before Start().
   Listeners(async::Executor executor, const base::Clock* clock, const NodeConfig& config,
@@ -74,9 +75,9 @@ class Listeners {
   void KeepPlacesFor(std::function<bool(const net::PeerAddress&)> is_known) { is_known_ = std::move(is_known); }
   // Opens the sockets of a service: all are open before any session starts. Errors: one sentence that names the
   // address.
-  base::Result<> Open(const Service& service);
+  base::Result<> Open(const ProtocolService& service);
   // The session shards run from then on.
-  void Start();
+  void Start() override;
   // Before Open(): who may take over connections of users and other servers.
   using PassOn = std::function<bool(const std::string& protocol, int descriptor, const net::PeerAddress& client,
                                     net::ConnectionLimit::Slot* slot)>;
@@ -94,7 +95,7 @@ class Listeners {
   void SetReverseProxies(const std::vector<std::string>& networks);
   // For any thread.
   bool IsReverseProxy(std::string_view ip);
-  async::Task<void> Stop();
+  async::Task<void> Stop() override;
 
   // That of `limits.connections`, for any thread.
   net::ConnectionLimit* session_limit() { return &limit_; }
@@ -123,7 +124,7 @@ class Listeners {
 
   std::size_t SocketsFor(bool is_on_node_shard) const { return is_on_node_shard ? 1 : session_places_.size(); }
   base::Result<Sockets> TakeBound(const std::string& text, std::size_t count);
-  void Listen(const Service& service, net::ListenSocket socket, Place* place);
+  void Listen(const ProtocolService& service, net::ListenSocket socket, Place* place);
   async::Task<void> RunAt(Place* place, Step step) const;
   static async::Task<void> CloseSessionsAt(IsOf is_of, Place* place);
   static async::Task<void> StopAccepting(Place* place);

@@ -41,7 +41,7 @@ base::Result<> BindLmtpSocket(Node::Parts* parts) {
 base::Result<> OpenLmtp(Node::Parts* parts) {
   const NodeConfig& config = parts->config;
   parts->smtp_services.lmtp_metrics = AddLmtpMetrics(&parts->metrics, parts->smtp_services.metrics);
-  Service service{
+  ProtocolService service{
       .protocol = "lmtp",
       .addresses = config.lmtp_listen,
       .session = StartOfLmtp(&parts->session_threads),

@@ -5,19 +5,20 @@
 #include <ctime>
 
 #include "base/usable_cpus.h"
-#include "node/node_parts.h"
+#include "node/sessions/listeners.h"
+#include "node/sessions/load_watch.h"
 #include "node/storage/volume_growth.h"
 
 namespace node {
 
-LoadMeter::LoadMeter(const Node::Parts* parts) : parts_(parts), before_(TotalsNow()) {}
+LoadMeter::LoadMeter(const World& world) : world_(world), before_(TotalsNow()) {}
 
 LoadMeter::Totals LoadMeter::TotalsNow() const {
   timespec used{};
   ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &used);
-  return {.at = parts_->world.clock->SteadyNow(),
+  return {.at = world_.clock->SteadyNow(),
           .processor = std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec),
-          .changes = parts_->log->Status().entries_committed};
+          .changes = world_.log->Status().entries_committed};
 }
 
 cluster::member::Load LoadMeter::Read() {
@@ -30,17 +31,17 @@ cluster::member::Load LoadMeter::Read() {
         static_cast<std::uint64_t>(std::llround(static_cast<double>(now.changes - before_.changes) / passed.count()));
     before_ = now;
   }
-  const mffs::VolumeStatus volume = parts_->volume->Status();
+  const mffs::VolumeStatus volume = world_.volume->Status();
   load_.disk_bytes_per_second = volume.write_bytes_per_second;
   load_.disk_holds_up = volume.is_saturated;
   load_.volume_used_bytes = volume.space.live_bytes;
   // A node's share of the mail follows this size. With the present size, each growth would bring the node more mail.
-  load_.volume_bytes = parts_->volume_growth->Largest().capacity_bytes;
-  load_.overload = parts_->load_watch->LastingWarning().value_or("");
+  load_.volume_bytes = world_.growth->Largest().capacity_bytes;
+  load_.overload = world_.load_watch->LastingWarning().value_or("");
   load_.connections = 0;
   for (const char* const protocol :
        {"smtp", "submission", "submissions", "lmtp", "pop3", "pop3s", "imap", "imaps", "managesieve", "public-https"}) {
-    load_.connections += parts_->listeners->sessions(protocol);
+    load_.connections += world_.listeners->sessions(protocol);
   }
   return load_;
 }

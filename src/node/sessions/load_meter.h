@@ -6,14 +6,27 @@
 
 #include "base/clock.h"
 #include "cluster/member/words.h"
-#include "node/node.h"
+#include "mffs/volume.h"
+#include "replog/log.h"
 
 namespace node {
 
-// Thread: the node's shard. Borrows the parts.
+class Listeners;
+class LoadWatch;
+class VolumeGrowth;
+
+// Thread: the node's shard. Borrows the parts of its World.
 class LoadMeter {
  public:
-  explicit LoadMeter(const Node::Parts* parts);
+  struct World {
+    const base::Clock* clock = nullptr;
+    replog::Log* log = nullptr;
+    mffs::Volume* volume = nullptr;
+    const VolumeGrowth* growth = nullptr;
+    const LoadWatch* load_watch = nullptr;
+    const Listeners* listeners = nullptr;
+  };
+  explicit LoadMeter(const World& world);
 
   // Rates are of the time between two calls that lie half a second apart at least.
   cluster::member::Load Read();
@@ -26,7 +39,7 @@ class LoadMeter {
   };
   Totals TotalsNow() const;
 
-  const Node::Parts* parts_;
+  const World world_;
   Totals before_;
   cluster::member::Load load_;
 };

@@ -89,9 +89,9 @@ void LoadWatch::RegisterGauges(base::MetricsRegistry* metrics) {
 
 async::Task<void> LoadWatch::Watch() {
   for (;;) {
-    const base::SteadyTime before = world_.clock->SteadyNow();
+    const auto before = std::chrono::steady_clock::now();
     co_await async::Sleep(smtp::Pressure::kTick);
-    const std::chrono::duration<double> late = world_.clock->SteadyNow() - before - smtp::Pressure::kTick;
+    const std::chrono::duration<double> late = std::chrono::steady_clock::now() - before - smtp::Pressure::kTick;
     Look(std::max(late / kTurnLateMost, world_.lobby_wait() / kLobbyWaitMost));
   }
 }
@@ -127,6 +127,10 @@ void LoadWatch::Tell() {
     is_told_ = false;
     base::LogInfo("overload_over", {});
   }
+}
+
+void LoadWatch::AddFindings(service::Findings* findings) const {
+  service::AddFinding(service::FindingCode::kOverload, Warning(), findings);
 }
 
 std::optional<std::string> LoadWatch::Warning() const {

@@ -9,11 +9,12 @@
 
 #include "async/asio.h"
 #include "async/task_group.h"
-#include "base/clock.h"
 #include "base/metrics.h"
 #include "front/parts.h"
 #include "node/sessions/thread_utilization.h"
 #include "queue/mail_queue.h"
+#include "service/finding.h"
+#include "service/service.h"
 #include "smtp/intake/admission.h"
 
 namespace node {
@@ -22,14 +23,13 @@ namespace node {
 smtp::AdmissionMetrics AddAdmissionMetrics(base::MetricsRegistry* registry);
 
 // Measures ten times a second, which costs a few microseconds each time. How late its own turns come is how long
-// others wait for the processor.
+// others wait for the processor, so it goes by real time and not by the node's clock.
 //
-// Thread: the node's shard. Borrows the world. Stop() is awaited before destruction.
-class LoadWatch {
+// Thread: the node's shard. Borrows the world.
+class LoadWatch final : public service::Service {
  public:
   struct World {
     async::Executor executor;
-    const base::Clock* clock = nullptr;
     smtp::Admission* admission = nullptr;
     queue::MailQueue* queue = nullptr;
     // In use, as a part of what may be.
@@ -45,17 +45,18 @@ class LoadWatch {
   };
   explicit LoadWatch(World world);
 
-  void Start() { watching_.Spawn(Watch()); }
-  async::Task<void> Stop() { return watching_.Stop(); }
+  void Start() override { watching_.Spawn(Watch()); }
+  void AddFindings(service::Findings* findings) const override;
+  async::Task<void> Stop() override { return watching_.Stop(); }
 
-  // What runs short and what to do, in a sentence; nothing while there is time for all.
-  std::optional<std::string> Warning() const;
-  // The same, once that has lasted for some seconds.
+  // Returns the text of the finding, once the overload has lasted for some seconds.
   std::optional<std::string> LastingWarning() const { return is_told_ ? Warning() : std::nullopt; }
   // Of the busiest thread (ThreadUtilization), on average over about a second.
   double utilization() const { return utilization_; }
 
  private:
+  // What runs short and what to do, in a sentence; nothing while there is time for all.
+  std::optional<std::string> Warning() const;
   async::Task<void> Watch();
   void Look(double processor);
   void Tell();

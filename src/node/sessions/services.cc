@@ -15,7 +15,7 @@
 #include "node/cluster/cluster.h"
 #include "node/cluster/fronts.h"
 #include "node/config/settings.h"
-#include "node/dav/dav_service.h"
+#include "node/dav/dav_wiring.h"
 #include "node/filter/campaigns.h"
 #include "node/filter/dnsbl.h"
 #include "node/filter/domain_lists.h"
@@ -23,7 +23,7 @@
 #include "node/filter/known_senders.h"
 #include "node/filter/mail_filter.h"
 #include "node/health/health_checks.h"
-#include "node/jmap/jmap_service.h"
+#include "node/jmap/jmap_wiring.h"
 #include "node/operator_services.h"
 #include "node/outgoing/outgoing_metrics.h"
 #include "node/outgoing/outgoing_services.h"
@@ -35,7 +35,7 @@
 #include "node/sieve/sieve_service.h"
 #include "node/storage/new_volume.h"
 #include "node/storage/search_index.h"
-#include "node/tls/acme_service.h"
+#include "node/tls/acme_wiring.h"
 
 namespace node {
 namespace {
@@ -57,6 +57,7 @@ base::Result<std::shared_ptr<const routing::AddressBook>> ReadAddresses(const No
 
 void SearchLostDomains(Node::Parts* parts) {
   parts->lost_domains = std::make_unique<LostDomains>(parts->executor(), parts->mail.get());
+  parts->services.Add(service::Phase::kBackground, parts->lost_domains.get());
   parts->reloader.Add("domains of accounts", [parts](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
     return [parts, served = effective.domains] { parts->lost_domains->Search(served); };
   });
@@ -159,8 +160,9 @@ base::Result<> OpenImap(Node::Parts* parts) {
 
 }  // namespace
 
-base::Result<> OpenPlainAndTls(Node::Parts* parts, const Service& service, std::vector<std::string> tls_addresses) {
-  Service over_tls = service;
+base::Result<> OpenPlainAndTls(Node::Parts* parts, const ProtocolService& service,
+                               std::vector<std::string> tls_addresses) {
+  ProtocolService over_tls = service;
   over_tls.protocol += 's';
   over_tls.addresses = std::move(tls_addresses);
   over_tls.implicit_tls = parts->tls.get();
@@ -184,16 +186,16 @@ base::Result<> OpenServices(Node::Parts* parts) {
   RETURN_IF_ERROR(OpenPop3(parts));
   RETURN_IF_ERROR(OpenImap(parts));
   RETURN_IF_ERROR(OpenSieve(parts));
-  parts->health = std::make_unique<HealthChecks>(parts);
+  MakeHealthChecks(parts);
   RETURN_IF_ERROR(MakeOutgoing(parts));
   MakeJudge(parts);
   MakeHeldMail(parts);
   MakeDmarcReports(parts, NoticeRecipientsOf(parts));
   MakeFronts(parts);
-  parts->jmap = std::make_unique<JmapService>(parts);
-  parts->dav = std::make_unique<DavService>(parts);
+  MakeJmapService(parts);
+  MakeDavService(parts);
   RegisterReadings(parts);
-  ASSIGN_OR_RETURN(parts->acme, AcmeService::Make(parts));
+  RETURN_IF_ERROR(MakeAcme(parts));
   RETURN_IF_ERROR(OpenCluster(parts));
   RETURN_IF_ERROR(OpenControl(parts));
   RETURN_IF_ERROR(OpenPages(parts));
@@ -216,24 +218,13 @@ void StartServices(Node::Parts* parts) {
   parts->dispatcher->SetLateJudge(parts->late_judge.get());
   parts->dispatcher->SetKeepForHolds(KeepForHoldsOf(parts));
   parts->dispatcher->SetWithdrawn(WithdrawnRecipientsAt(parts->mail.get()));
+  parts->services.Add(service::Phase::kDelivery, parts->dispatcher.get());
+  // Sessions use the front and the peers, so the listeners are added last and stop first.
+  parts->services.Add(service::Phase::kEntrances, parts->listeners.get());
   MakeJudgesOfSessionThreads(parts);
   // Before anything starts: a task may begin within the call that starts it, and would work with default settings.
   ChangeSettings(parts, parts->config);  // By the way of a reload: a key that it leaves out has no effect at all.
-  parts->dispatcher->Start();
-  parts->load_watch->Start();
-  parts->signing_keys->Start();
-  if (parts->teacher) parts->teacher->Start();
-  if (parts->campaigns) parts->campaigns->Start();
-  if (parts->implicit_labels) parts->implicit_labels->Start();
-  parts->held_mail->Start();
-  parts->waiting_posts->Start();
-  parts->dmarc_reports->Start();
-  if (parts->known_keeper) parts->known_keeper->Start();
-  parts->outgoing->Start();
-  parts->dns_list_monitor->Start(parts->outgoing->resolver());
-  parts->search_index->Start();
-  parts->control->Start();
-  parts->listeners->Start();
+  parts->services.Start();
   if (parts->session_threads.size() > 0) parts->mail->Start();
   parts->session_threads.Start();
 }

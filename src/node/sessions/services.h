@@ -10,7 +10,8 @@
 namespace node {
 
 // Opens the service, and at `tls_addresses` the same with implicit TLS.
-base::Result<> OpenPlainAndTls(Node::Parts* parts, const Service& service, std::vector<std::string> tls_addresses);
+base::Result<> OpenPlainAndTls(Node::Parts* parts, const ProtocolService& service,
+                               std::vector<std::string> tls_addresses);
 // Makes settings and sessions of each protocol and opens all sockets. Errors: one sentence that names the address.
 base::Result<> OpenServices(Node::Parts* parts);
 // Starts to accept, and to deliver what is queued.

@@ -2,17 +2,14 @@
 
 #include <algorithm>
 #include <chrono>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
 #include "admin/readable.h"
-#include "async/deadline.h"
 #include "gateway/host.h"
-#include "gateway/router.h"
-#include "node/health/administrator_mail.h"
-#include "node/node_parts.h"
-#include "node/storage/volume_growth.h"
 
 namespace node {
 namespace {
@@ -33,58 +30,51 @@ std::string DescribeExcess(const store::ExcessiveAccount& account) {
 
 }  // namespace
 
-DeletedLimit::DeletedLimit(Node::Parts* parts) : parts_(parts), task_(parts->executor(), "deleted limit") {}
-
-std::vector<std::string> DeletedLimit::Warnings() const {
-  std::vector<std::string> warnings;
-  warnings.reserve(excessive_.size());
-  for (const auto& [id, account] : excessive_) warnings.push_back(DescribeExcess(account));
-  return warnings;
+service::Job DeletedLimit::ReviewJob() {
+  return {.name = "limit on deleted mail", .run = [this] { return ReviewWhatIsDue(); }};
 }
 
-async::Task<void> DeletedLimit::Run() {
-  for (std::uint64_t lowest_since_review = 0;; co_await async::Sleep(kFillCheckedEvery)) {
-    const std::uint64_t live_bytes = parts_->volume->Status().space.live_bytes;
-    const std::uint64_t percent_bytes = parts_->volume_growth->Largest().capacity_bytes / 100;
-    lowest_since_review = std::min(lowest_since_review, live_bytes);
-    std::set<replog::PartitionId> due;
-    if (live_bytes - lowest_since_review >= kFillBetweenReviewsPercent * percent_bytes) {
-      for (const replog::PartitionId partition : gateway::MailboxPartitions(*parts_->log)) due.insert(partition);
-      lowest_since_review = live_bytes;
-    } else {
-      for (const auto& [id, account] : excessive_) due.insert(store::PartitionOf(id));
-    }
-    co_await Review(std::move(due), kDeletedAllowedPercent * percent_bytes);
-    co_await MailWhatIsDue();
+void DeletedLimit::AddFindings(service::Findings* findings) const {
+  for (const auto& [id, account] : excessive_) {
+    findings->push_back({.code = service::FindingCode::kDeletedMailExcessive,
+                         .subject = account.address,
+                         .detail = DescribeExcess(account)});
   }
 }
 
-async::Task<void> DeletedLimit::Review(std::set<replog::PartitionId> partitions, std::uint64_t bytes_allowed) {
-  store::DeletedMail* const deleted = parts_->store->deleted();
+async::Task<base::Result<service::NextRun>> DeletedLimit::ReviewWhatIsDue() {
+  const std::uint64_t live_bytes = world_.volume->Status().space.live_bytes;
+  const std::uint64_t percent_bytes = world_.growth->Largest().capacity_bytes / 100;
+  lowest_since_review_ = std::min(lowest_since_review_, live_bytes);
+  const bool are_all_due = live_bytes - lowest_since_review_ >= kFillBetweenReviewsPercent * percent_bytes;
+  std::set<replog::PartitionId> due;
+  if (are_all_due) {
+    for (const replog::PartitionId partition : gateway::MailboxPartitions(*world_.log)) due.insert(partition);
+  } else {
+    for (const auto& [id, account] : excessive_) due.insert(store::PartitionOf(id));
+  }
+  CO_RETURN_IF_ERROR(co_await Review(std::move(due), kDeletedAllowedPercent * percent_bytes));
+  if (are_all_due) lowest_since_review_ = live_bytes;
+  co_return service::NextRun::After(kFillCheckedEvery);
+}
+
+async::Task<base::Result<>> DeletedLimit::Review(std::set<replog::PartitionId> partitions,
+                                                 std::uint64_t bytes_allowed) {
+  base::Result<> reviewed;
   for (const replog::PartitionId partition : partitions) {
-    // A failure of the index is logged where it happens.
     base::Result<std::vector<store::ExcessiveAccount>> found;
-    if (parts_->replicas == nullptr || parts_->router->leaders().HasCopy(partition))
-      found = co_await deleted->FindExcessive(partition, bytes_allowed);
-    if (!found) continue;
+    if (world_.has_replica(partition)) found = co_await world_.deleted->FindExcessive(partition, bytes_allowed);
+    if (!found) {
+      reviewed = std::unexpected(found.error());
+      continue;
+    }
     std::erase_if(excessive_, [partition](const auto& one) { return store::PartitionOf(one.first) == partition; });
     for (const store::ExcessiveAccount& account : *found) excessive_.emplace(account.id, account);
   }
   std::set<store::AccountId> ids;
   for (const auto& [id, account] : excessive_) ids.insert(id);
-  deleted->TreatAsFull(std::move(ids));
-}
-
-// Only Run() changes `excessive_`, so the loop may wait. A mail that fails is due again in the next round.
-async::Task<void> DeletedLimit::MailWhatIsDue() {
-  const base::SteadyTime now = parts_->world.clock->SteadyNow();
-  std::erase_if(mailed_at_, [now](const auto& one) { return now - one.second >= std::chrono::days(1); });
-  for (const auto& [id, account] : excessive_) {
-    if (mailed_at_.contains(id) || !parts_->log->Leads(store::PartitionOf(id))) continue;
-    if (co_await MailAdministrators(parts_, "Mail for " + account.address + " is deferred",
-                                    DescribeExcess(account) + ".\n\nIts senders give up after a few days.\n"))
-      mailed_at_.emplace(id, now);
-  }
+  world_.deleted->TreatAsFull(std::move(ids));
+  co_return reviewed;
 }
 
 }  // namespace node

@@ -3,43 +3,49 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
-#include <string>
-#include <vector>
+#include <utility>
 
 #include "async/asio.h"
-#include "async/task_group.h"
-#include "base/clock.h"
-#include "node/node.h"
+#include "mffs/volume.h"
+#include "node/storage/volume_growth.h"
+#include "replog/log.h"
+#include "service/finding.h"
+#include "service/service.h"
 #include "store/deleted/deleted_mail.h"
 
 namespace node {
 
-// Makes accounts with excessive deleted mail count as full, and tells the administrators. Each node looks at its own
-// replicas, so a new leader already knows these accounts.
+// Makes accounts with excessive deleted mail count as full. Each node looks at its own replicas, so a new leader
+// already knows these accounts.
 //
-// Thread: the engine's. Borrows the parts. Start() once, and await Stop() before the store stops.
+// Thread: the engine's. Borrows what the world names.
 class DeletedLimit {
  public:
-  explicit DeletedLimit(Node::Parts* parts);
+  struct World {
+    const mffs::Volume* volume = nullptr;
+    const VolumeGrowth* growth = nullptr;
+    const replog::Log* log = nullptr;
+    store::DeletedMail* deleted = nullptr;
+    std::function<bool(replog::PartitionId)> has_replica;
+  };
 
-  void Start() { task_.Spawn(Run()); }
-  async::Task<void> Stop() { return task_.Stop(); }
+  explicit DeletedLimit(World world) : world_(std::move(world)) {}
 
-  // Returns a sentence for each account that is treated as full.
-  std::vector<std::string> Warnings() const;
+  service::Job ReviewJob();
+  // Appends a finding for each account that is treated as full.
+  void AddFindings(service::Findings* findings) const;
 
  private:
-  async::Task<void> Run();
-  async::Task<void> Review(std::set<replog::PartitionId> partitions, std::uint64_t bytes_allowed);
-  async::Task<void> MailWhatIsDue();
+  async::Task<base::Result<service::NextRun>> ReviewWhatIsDue();
+  // Errors: the last one; the other partitions are reviewed all the same.
+  async::Task<base::Result<>> Review(std::set<replog::PartitionId> partitions, std::uint64_t bytes_allowed);
 
-  Node::Parts* parts_;
+  const World world_;
+  std::uint64_t lowest_since_review_ = 0;  // Of the volume's live bytes.
   std::map<store::AccountId, store::ExcessiveAccount> excessive_;
-  std::map<store::AccountId, base::SteadyTime>
-      mailed_at_;  // Of the last day, so that an account causes one mail a day.
-  async::TaskGroup task_;
 };
 
 }  // namespace node

@@ -70,6 +70,12 @@ GrowthPlan PlanGrowth(const mffs::SpaceStatus& volume, const VolumeSpace& file, 
   return plan;
 }
 
+bool IsSpaceLow(const mffs::SpaceStatus& largest) {
+  // The margin leaves time to act, and room for the mail to the administrators.
+  constexpr std::uint64_t kMarginPercent = 3;
+  return replog::BytesUntilDeferral(largest) < static_cast<std::int64_t>(largest.capacity_bytes / 100 * kMarginPercent);
+}
+
 std::uint64_t BytesLeftForIndexes(std::uint64_t file_bytes) {
   return kIndexReserveBytes + file_bytes / kVolumeBytesPerIndexByte;
 }

@@ -20,6 +20,9 @@ struct GrowthPlan {
 // `size_max` is the limit for the file. 0: it does not grow.
 GrowthPlan PlanGrowth(const mffs::SpaceStatus& volume, const VolumeSpace& file, std::uint64_t size_max);
 
+// Returns whether mail will soon be deferred, or already is, despite all growth. `largest` is that of the plan.
+bool IsSpaceLow(const mffs::SpaceStatus& largest);
+
 // What growth leaves free in the file system beside a file of this size, for the indexes.
 std::uint64_t BytesLeftForIndexes(std::uint64_t file_bytes);
 

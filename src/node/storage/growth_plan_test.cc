@@ -24,6 +24,17 @@ VolumeSpace WholeFile(std::uint64_t file_bytes, std::uint64_t free_bytes) {
   return {.file_bytes = file_bytes, .allocated_bytes = file_bytes, .free_bytes = free_bytes};
 }
 
+TEST(GrowthPlan, SpaceIsLowBeforeMailIsDeferredUnlessTheVolumeCanGrow) {
+  const auto is_low = [](std::uint64_t used_gib, std::uint64_t size_max) {
+    const mffs::SpaceStatus volume = VolumeInFile(100 * kPlanGiB, used_gib * kPlanGiB);
+    return IsSpaceLow(PlanGrowth(volume, WholeFile(100 * kPlanGiB, 500 * kPlanGiB), size_max).largest);
+  };
+  EXPECT_FALSE(is_low(84, 0));
+  EXPECT_TRUE(is_low(86, 0));
+  EXPECT_TRUE(is_low(95, 0));
+  EXPECT_FALSE(is_low(95, 200 * kPlanGiB));
+}
+
 TEST(GrowthPlan, GrowsByAQuarterOnceThreeQuartersAreUsed) {
   const VolumeSpace file = WholeFile(16 * kPlanGiB, 500 * kPlanGiB);
   EXPECT_EQ(PlanGrowth(VolumeInFile(16 * kPlanGiB, 11 * kPlanGiB), file, 100 * kPlanGiB).next_file_bytes, 0u);

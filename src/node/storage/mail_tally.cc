@@ -63,23 +63,27 @@ async::Task<base::Result<std::uint64_t>> CountMailBytes(store::MailStore* store,
 
 MailTally::MailTally(async::Executor executor, const replog::Log* log, store::MailStore* store,
                      const base::Clock* clock)
-    : log_(log), store_(store), clock_(clock), wanted_(executor), counted_(executor), task_(executor, "mail tally") {}
+    : log_(log), store_(store), clock_(clock), counted_(executor) {}
+
+service::Job MailTally::CountJob() {
+  return {.name = "count of the mail", .trigger = &wanted_, .run = [this] { return CountAndPlan(); }};
+}
 
 async::Task<void> MailTally::Refresh() {
   if (clock_->SteadyNow() - last_ended_ < kTallyPauseFactorOnRequest * last_took_) co_return;
-  wanted_.NotifyAll();
+  wanted_.Wake();
   if (last_took_ < kTallyWaitMax) co_await counted_.WaitFor(kTallyWaitMax);
 }
 
-async::Task<void> MailTally::Run() {
-  for (;;) {
-    const base::SteadyTime began = clock_->SteadyNow();
-    base::Ignore(co_await CountAll());  // A failure of the index is logged where it happens.
-    last_ended_ = clock_->SteadyNow();
-    last_took_ = last_ended_ - began;
-    counted_.NotifyAll();
-    co_await wanted_.WaitFor(std::max<base::SteadyTime::duration>(kTallyEvery, kTallyPauseFactor * last_took_));
-  }
+async::Task<base::Result<service::NextRun>> MailTally::CountAndPlan() {
+  // The cost of a count is real time, whatever the node's clock does meanwhile.
+  const base::SteadyTime began = std::chrono::steady_clock::now();
+  const base::Result<> counted = co_await CountAll();
+  last_took_ = std::chrono::steady_clock::now() - began;
+  last_ended_ = clock_->SteadyNow();
+  counted_.NotifyAll();
+  CO_RETURN_IF_ERROR(counted);
+  co_return service::NextRun::After(std::max<service::Duration>(kTallyEvery, kTallyPauseFactor * last_took_));
 }
 
 async::Task<base::Result<>> MailTally::CountAll() {

@@ -7,8 +7,8 @@
 
 #include "async/asio.h"
 #include "async/notifier.h"
-#include "async/task_group.h"
 #include "base/clock.h"
+#include "service/service.h"
 #include "store/mail_store.h"
 
 namespace node {
@@ -19,7 +19,7 @@ async::Task<base::Result<std::uint64_t>> CountMailBytes(store::MailStore* store,
 // It adds up the accounts' usage in the index, so it needs no state of its own and cannot drift. Only partitions that
 // have changed are counted again: every minute, and on request, but less often where that takes long.
 //
-// Thread: the engine's. Borrows log, store and clock. Start() once, and await Stop() before the store stops.
+// Thread: the engine's. Borrows log, store and clock.
 class MailTally {
  public:
   struct Sizes {
@@ -34,8 +34,7 @@ class MailTally {
 
   MailTally(async::Executor executor, const replog::Log* log, store::MailStore* store, const base::Clock* clock);
 
-  void Start() { task_.Spawn(Run()); }
-  async::Task<void> Stop() { return task_.Stop(); }
+  service::Job CountJob();
 
   // Brings `total` up to date if that is quick. It waits for a fraction of a second at most, whatever the index does.
   async::Task<void> Refresh();
@@ -44,7 +43,7 @@ class MailTally {
   const std::map<replog::PartitionId, Counted>& partitions() const { return partitions_; }
 
  private:
-  async::Task<void> Run();
+  async::Task<base::Result<service::NextRun>> CountAndPlan();
   async::Task<base::Result<>> CountAll();
   async::Task<base::Result<Counted>> Count(replog::PartitionId partition);
 
@@ -55,9 +54,8 @@ class MailTally {
   std::optional<Sizes> total_;
   base::SteadyTime::duration last_took_{};
   base::SteadyTime last_ended_{};
-  async::Notifier wanted_;
+  service::Trigger wanted_;
   async::Notifier counted_;
-  async::TaskGroup task_;
 };
 
 }  // namespace node

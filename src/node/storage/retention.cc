@@ -1,44 +1,11 @@
 #include "node/storage/retention.h"
 
+#include <chrono>
 #include <utility>
 
-#include "accounts/archive/shards.h"
-#include "accounts/lifecycle/removal.h"
-#include "accounts/role.h"
-#include "gateway/router.h"
-#include "node/accounts/account_service.h"
-#include "node/node_parts.h"
+#include <fmt/format.h>
 
 namespace node {
-namespace {
-
-retention::FolderExpiry::World FolderWorldOf(Node::Parts* parts) {
-  base::Counter* const expunged =
-      &parts->metrics.AddCounter("posthorn_retention_expunged_mails", "Messages that retention rules have expunged.");
-  return {.executor = parts->executor(),
-          .clock = parts->world.clock,
-          .log = parts->log.get(),
-          .store = parts->store.get(),
-          .mail = parts->mail.get(),
-          .on_removed =
-              [parts, expunged](history::Arrival removed) {
-                expunged->Add();
-                parts->history->AddRemoval(std::move(removed));
-              },
-          .is_archive =
-              [parts](store::Account account) {
-                return accounts::IsOrWasArchive(parts->accounts->site(), std::move(account));
-              },
-          .address_of =
-              [parts](const store::Account& account) {
-                // The mail of a removed archive stays as it is, and its address may have another owner.
-                const store::SiteTable& table = parts->mail->site_table();
-                const store::Account owner = accounts::OwnerOfShard(table, account);
-                return table.Find(accounts::Removal::kName, accounts::KeyOf(owner.id)) ? std::string() : owner.address;
-              }};
-}
-
-}  // namespace
 
 RetentionKeys RetentionKeysOf(const NodeConfig& config) {
   return {.keep_days = config.undelete_keep_days,
@@ -47,33 +14,29 @@ RetentionKeys RetentionKeysOf(const NodeConfig& config) {
           .folders = config.retention_folders};
 }
 
-Retention::Retention(Node::Parts* parts)
-    : holds_(parts->mail.get()),
-      deleted_({.executor = parts->executor(),
-                .clock = parts->world.clock,
-                .log = parts->log.get(),
-                .deleted = parts->store->deleted(),
-                .mail = parts->mail.get(),
-                .blobs = parts->store->blobs(),
-                .has_replica =
-                    [parts](replog::PartitionId partition) {
-                      return parts->replicas == nullptr || parts->router->leaders().HasCopy(partition);
-                    }}),
-      folders_(FolderWorldOf(parts)),
-      limit_(parts) {
-  parts->store->deleted()->SetHolds(&holds_);
-  parts->metrics.AddCallback(
+Retention::Retention(World world)
+    : growth_(world.growth),
+      holds_(world.deleted.mail),
+      deleted_(world.deleted),
+      folders_(std::move(world.folders)),
+      limit_({.volume = world.volume,
+              .growth = world.growth,
+              .log = world.deleted.log,
+              .deleted = world.deleted.deleted,
+              .has_replica = world.deleted.has_replica}) {
+  world.deleted.deleted->SetHolds(&holds_);
+  world.metrics->AddCallback(
       "posthorn_deleted_mail_bytes",
       "Size of the deleted messages that this node keeps for undelete, counted every ten minutes.",
       [this] { return static_cast<double>(deleted_.kept().bytes + deleted_.held().bytes); });
-  parts->metrics.AddCallback("posthorn_legal_hold_bytes",
+  world.metrics->AddCallback("posthorn_legal_hold_bytes",
                              "The part of posthorn_deleted_mail_bytes that legal holds keep from expiring.",
                              [this] { return static_cast<double>(deleted_.held().bytes); });
-  parts->metrics.AddCallback(
+  world.metrics->AddCallback(
       "posthorn_blob_bytes",
       "Size of the JMAP uploads and scheduled messages that this node keeps, counted every ten minutes.",
       [this] { return static_cast<double>(deleted_.blob_bytes()); });
-  parts->metrics.AddCounterCallback("posthorn_deleted_mails_removed_early",
+  world.metrics->AddCounterCallback("posthorn_deleted_mails_removed_early",
                                     "Deleted messages that were removed before their time, by `undelete purge`.",
                                     [this] { return static_cast<double>(deleted_.removed_early()); });
 }
@@ -87,16 +50,22 @@ void Retention::Set(const RetentionKeys& keys) {
   folders_.SetRules(std::move(rules));
 }
 
-void Retention::Start() {
-  deleted_.Start();
-  folders_.Start();
-  limit_.Start();
+std::vector<service::Job> Retention::Jobs() {
+  std::vector<service::Job> jobs = deleted_.Jobs();
+  jobs.push_back(folders_.RoundJob());
+  jobs.push_back(limit_.ReviewJob());
+  return jobs;
 }
 
-async::Task<void> Retention::Stop() {
-  co_await limit_.Stop();
-  co_await folders_.Stop();
-  co_await deleted_.Stop();
+void Retention::AddFindings(service::Findings* findings) const {
+  limit_.AddFindings(findings);
+  if (!deleted_.AreHoldsInTheWay()) return;
+  service::AddFinding(
+      service::FindingCode::kHoldsTakeSpace,
+      fmt::format("the volume is short of space, and legal holds keep {} MiB of deleted mail; deleting held "
+                  "mail frees nothing, so {}",
+                  (deleted_.held().bytes + (1u << 20) - 1) >> 20, growth_->HowToEnlarge()),
+      findings);
 }
 
 }  // namespace node

@@ -6,12 +6,15 @@
 #include <vector>
 
 #include "accounts/legal_hold.h"
-#include "async/asio.h"
+#include "base/metrics.h"
+#include "mffs/volume.h"
 #include "node/config/config.h"
-#include "node/node.h"
 #include "node/storage/deleted_limit.h"
+#include "node/storage/volume_growth.h"
 #include "retention/deleted_expiry.h"
 #include "retention/folder_expiry.h"
+#include "service/finding.h"
+#include "service/service.h"
 
 namespace node {
 
@@ -25,19 +28,28 @@ struct RetentionKeys {
 };
 RetentionKeys RetentionKeysOf(const NodeConfig& config);
 
-// Thread: the engine's. Made after the client. Set() before Start(), and Stop() before the store's.
-class Retention {
+// Thread: the engine's. Borrows what the world names, and registers its metrics. Call Set() before the jobs start.
+class Retention final : public service::Service {
  public:
-  explicit Retention(Node::Parts* parts);
+  struct World {
+    retention::DeletedExpiry::World deleted;
+    retention::FolderExpiry::World folders;
+    const mffs::Volume* volume = nullptr;
+    const VolumeGrowth* growth = nullptr;
+    base::MetricsRegistry* metrics = nullptr;
+  };
+
+  explicit Retention(World world);
 
   void Set(const RetentionKeys& keys);
-  void Start();
-  async::Task<void> Stop();
+
+  std::vector<service::Job> Jobs() override;
+  void AddFindings(service::Findings* findings) const override;
 
   retention::DeletedExpiry* deleted() { return &deleted_; }
-  const DeletedLimit& deleted_limit() const { return limit_; }
 
  private:
+  const VolumeGrowth* growth_;
   accounts::SiteHolds holds_;
   retention::DeletedExpiry deleted_;
   retention::FolderExpiry folders_;

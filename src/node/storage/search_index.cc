@@ -131,6 +131,10 @@ void MakeSearchIndex(Node::Parts* parts) {
                         .make_decoder = std::bind_front(MakeDocumentDecoder, parts->world.program)}});
   AddSearchMetrics(&parts->metrics, parts->search_index.get());
   AddAttachmentMetrics(&parts->metrics, parts->search_index->documents());
+  parts->services.Add(service::Phase::kDelivery, parts->search_index.get());
+}
+
+void AddSearchCommands(Node::Parts* parts) {
   admin::CommandTable* const table = parts->commands->table();
   table->Add<admin::op::SearchStatus>(ShowSearchIndex, parts);
   table->Add<admin::op::SearchRebuild>(RebuildSearchIndex, parts);

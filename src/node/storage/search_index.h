@@ -17,8 +17,9 @@ search::DocumentSettings AttachmentSettingsOf(const NodeConfig& config);
 // As admin::op::kAttachmentSearch. Nothing while search.attachments is off.
 std::optional<boost::json::object> AttachmentSearchJson(Node::Parts* parts);
 
-// Makes Parts::search_index, and adds its metrics and the commands search.status and search.rebuild. The commands of
-// the node must exist.
+// Makes Parts::search_index, and adds its metrics.
 void MakeSearchIndex(Node::Parts* parts);
+// Adds search.status and search.rebuild.
+void AddSearchCommands(Node::Parts* parts);
 
 }  // namespace node

@@ -10,12 +10,10 @@
 #include <fmt/format.h>
 
 #include "admin/readable.h"
-#include "async/deadline.h"
 #include "base/log.h"
 #include "base/replace_file.h"
-#include "node/node_parts.h"
-#include "node/storage/space_mail.h"
-#include "node/storage/volume_growth.h"
+#include "node/storage/growth_plan.h"
+#include "replog/log.h"
 #include "replog/spare_space.h"
 
 namespace node {
@@ -23,7 +21,6 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::chrono::minutes kUsageMeasuredEvery{1};
 constexpr std::chrono::minutes kUsageSavedEvery{10};
 // Time enough to order a disk.
 constexpr std::chrono::days kWarnedBeforeFull{14};
@@ -44,28 +41,36 @@ std::string_view ForecastName(std::uint64_t room_bytes, std::optional<std::int64
 
 }  // namespace
 
-SpaceMeter::SpaceMeter(Node::Parts* parts)
-    : parts_(parts),
-      path_(parts->config.data_folder + "/volume-usage"),
-      tally_(parts->executor(), parts->log.get(), parts->store.get(), parts->world.clock),
-      trend_(LoadUsageTrend(path_, *parts->volume)),
-      task_(parts->executor(), "space meter") {
+SpaceMeter::SpaceMeter(World world)
+    : world_(std::move(world)),
+      tally_(world_.executor, world_.log, world_.store, world_.clock),
+      trend_(LoadUsageTrend(world_.path, *world_.volume)) {
   AddMetrics();
 }
 
 void SpaceMeter::Start() {
-  measured_until_ = parts_->world.clock->SteadyNow();
-  tally_.Start();
-  task_.Spawn(Run());
-  task_.Spawn(MailSpaceShortages(parts_));
+  measured_until_ = world_.clock->SteadyNow();
+}
+
+std::vector<service::Job> SpaceMeter::Jobs() {
+  return {tally_.CountJob(),
+          {.name = "space forecast",
+           .first_after = kUsageSavedEvery,
+           .retry_min = std::chrono::minutes(1),
+           .retry_max = kUsageSavedEvery,
+           .log_failure = [this](const base::Error& error) { LogUnsaved(error); },
+           .run = [this] { return MeasureAndSave(); }}};
+}
+
+void SpaceMeter::AddFindings(service::Findings* findings) const {
+  service::AddFinding(service::FindingCode::kVolumeFull, WhyMailIsDeferred(), findings);
+  service::AddFinding(service::FindingCode::kVolumeSpaceLow, WhySpaceIsLow(), findings);
+  service::AddFinding(service::FindingCode::kVolumeFillsUp, WhenVolumeIsFull(), findings);
 }
 
 async::Task<void> SpaceMeter::Stop() {
-  co_await task_.Stop();
-  co_await tally_.Stop();
   if (!measured_until_) co_return;
-  Measure();
-  co_await Save();
+  if (const auto saved = co_await MeasureAndSave(); !saved) LogUnsaved(saved.error());
 }
 
 async::Task<json::object> SpaceMeter::Report() {
@@ -75,10 +80,10 @@ async::Task<json::object> SpaceMeter::Report() {
   }
   const std::vector<std::uint64_t> used_by_day = trend_.UsedByDay();
   const std::optional<std::int64_t> bytes_per_day = trend_.BytesPerDay();
-  json::object report{{"queued_bytes", parts_->queue->Status().bytes},
+  json::object report{{"queued_bytes", world_.queue->Status().bytes},
                       {"used_bytes", UsedBytes()},
-                      {"capacity_bytes", parts_->volume->Status().space.capacity_bytes},
-                      {"limit_bytes", parts_->volume_growth->Largest().capacity_bytes},
+                      {"capacity_bytes", world_.volume->Status().space.capacity_bytes},
+                      {"limit_bytes", world_.growth->Largest().capacity_bytes},
                       {"room_bytes", RoomBytes()},
                       {"forecast", ForecastName(RoomBytes(), bytes_per_day)},
                       {"measured_seconds", trend_.measured().count()},
@@ -93,21 +98,42 @@ async::Task<json::object> SpaceMeter::Report() {
   co_return report;
 }
 
-std::optional<std::string> SpaceMeter::Warning() const {
+std::optional<std::string> SpaceMeter::WhyMailIsDeferred() const {
+  const std::string remedy = "; " + HowToMakeRoom();
+  const mffs::SpaceLevel level = world_.volume->Status().space_level;
+  if (level == mffs::SpaceLevel::kNewRefused) return "the volume is full, and new mail is deferred" + remedy;
+  const base::Result<> admitted = world_.log->Admit(mffs::Stream::kTransit, 0);
+  if (!admitted && admitted.error().code() == base::Errc::kNoSpace) {
+    return "new mail is deferred, because " + admitted.error().message() + remedy;
+  }
+  if (level == mffs::SpaceLevel::kAllWelcome) return std::nullopt;
+  return "the volume is nearly full, and bulk mail and suspected spam are deferred" + remedy;
+}
+
+std::optional<std::string> SpaceMeter::WhenVolumeIsFull() const {
   const std::optional<std::chrono::seconds> left = TimeUntilFull();
   // A volume that is full already has a warning of its own.
   if (!left || *left >= kWarnedBeforeFull || RoomBytes() == 0) return std::nullopt;
   return fmt::format("at its present growth the volume will be full in {}; {}", admin::ReadableDuration(*left),
-                     parts_->volume_growth->HowToEnlarge());
+                     world_.growth->HowToEnlarge());
+}
+
+std::optional<std::string> SpaceMeter::WhySpaceIsLow() const {
+  if (!IsSpaceLow(world_.growth->Largest())) return std::nullopt;
+  return fmt::format("the volume is short of space, with {} of {} in use; {}", admin::ReadableBytes(UsedBytes()),
+                     admin::ReadableBytes(world_.volume->Status().space.capacity_bytes), HowToMakeRoom());
 }
 
 std::string SpaceMeter::HowToMakeRoom() const {
-  return parts_->volume_growth->HowToEnlarge() +
+  return world_.growth->HowToEnlarge() +
          ", or give up deleted mail and removed accounts with `posthorn undelete purge --older-than DAYS`";
 }
 
 void SpaceMeter::AddMetrics() {
-  base::MetricsRegistry& metrics = parts_->metrics;
+  base::MetricsRegistry& metrics = *world_.metrics;
+  metrics.AddCallback("posthorn_deferring_for_space",
+                      "1 while this node defers mail because its volume, or those of its replicas, lack space.",
+                      [this] { return WhyMailIsDeferred() ? 1.0 : 0.0; });
   metrics.AddCallback(
       "posthorn_mailbox_mail_bytes", "Size of the mail in this node's mailboxes, as quotas count it.",
       [this] { return static_cast<double>(tally_.total().value_or(MailTally::Sizes()).mailbox_bytes); });
@@ -115,26 +141,25 @@ void SpaceMeter::AddMetrics() {
                       "What sharing and compression save: the size of all mail less the volume's live data.",
                       [this] { return static_cast<double>(SavedBytes()); });
   metrics.AddCallback("posthorn_volume_limit_bytes", "The capacity up to which the volume can grow by itself.",
-                      [this] { return static_cast<double>(parts_->volume_growth->Largest().capacity_bytes); });
+                      [this] { return static_cast<double>(world_.growth->Largest().capacity_bytes); });
   metrics.AddCallback(
       "posthorn_volume_full_in_seconds", "Forecast of the time until mail is deferred for space; -1 if there is none.",
       [this] { return static_cast<double>(TimeUntilFull().value_or(std::chrono::seconds(-1)).count()); });
 }
 
 std::uint64_t SpaceMeter::UsedBytes() const {
-  return parts_->volume->Status().space.live_bytes;
+  return world_.volume->Status().space.live_bytes;
 }
 
 std::uint64_t SpaceMeter::SavedBytes() const {
   if (!tally_.total()) return 0;
   const std::uint64_t mail =
-      tally_.total()->mailbox_bytes + tally_.total()->deleted_bytes + parts_->queue->Status().bytes;
+      tally_.total()->mailbox_bytes + tally_.total()->deleted_bytes + world_.queue->Status().bytes;
   return mail - std::min(mail, UsedBytes());
 }
 
 std::uint64_t SpaceMeter::RoomBytes() const {
-  return static_cast<std::uint64_t>(
-      std::max<std::int64_t>(replog::BytesUntilDeferral(parts_->volume_growth->Largest()), 0));
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(replog::BytesUntilDeferral(world_.growth->Largest()), 0));
 }
 
 std::optional<std::chrono::seconds> SpaceMeter::TimeUntilFull() const {
@@ -146,29 +171,25 @@ std::optional<std::chrono::seconds> SpaceMeter::TimeUntilFull() const {
   return std::chrono::floor<std::chrono::seconds>(std::min<Days>(left, kForecastMax));
 }
 
-async::Task<void> SpaceMeter::Run() {
-  for (base::SteadyTime saved_at = *measured_until_;;) {
-    co_await async::Sleep(kUsageMeasuredEvery);
-    Measure();
-    if (*measured_until_ - saved_at < kUsageSavedEvery) continue;
-    saved_at = *measured_until_;
-    co_await Save();
-  }
-}
-
 void SpaceMeter::Measure() {
-  const auto ran = std::chrono::floor<std::chrono::seconds>(parts_->world.clock->SteadyNow() - *measured_until_);
+  const auto ran = std::chrono::floor<std::chrono::seconds>(world_.clock->SteadyNow() - *measured_until_);
   *measured_until_ += ran;
   trend_.Advance(ran, UsedBytes());
 }
 
-async::Task<void> SpaceMeter::Save() {
-  const auto ran = co_await parts_->file_worker.Run(
-      [path = path_, text = trend_.Encode()] { return base::ReplaceFile(path, text); });
-  if (ran && *ran) co_return;
+async::Task<base::Result<service::NextRun>> SpaceMeter::MeasureAndSave() {
+  Measure();
+  ASSIGN_OR_CO_RETURN(const base::Result<> saved,
+                      co_await world_.worker->Run(
+                          [path = world_.path, text = trend_.Encode()] { return base::ReplaceFile(path, text); }));
+  CO_RETURN_IF_ERROR(saved);
+  co_return service::NextRun::After(kUsageSavedEvery);
+}
+
+void SpaceMeter::LogUnsaved(const base::Error& error) const {
   base::LogWarning("volume_usage_not_saved",
-                   {{"file", path_},
-                    {"error", (ran ? ran->error() : ran.error()).message()},
+                   {{"file", world_.path},
+                    {"error", error.message()},
                     {"do", "check the data folder; until then a restart sets the forecast back"}});
 }
 

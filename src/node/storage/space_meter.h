@@ -6,54 +6,74 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include <boost/json/object.hpp>
 
 #include "async/asio.h"
-#include "async/task_group.h"
-#include "node/node.h"
+#include "async/worker_pool.h"
+#include "base/clock.h"
+#include "base/metrics.h"
 #include "node/storage/mail_tally.h"
 #include "node/storage/usage_trend.h"
+#include "node/storage/volume_growth.h"
+#include "queue/mail_queue.h"
+#include "service/finding.h"
+#include "service/service.h"
 
 namespace node {
 
 // The measured usage is saved every ten minutes and at the end. If its file is lost, only the forecast has to start
 // again.
 //
-// Thread: the engine's. Made after the store and the queue; it reads the file and registers its metrics. Start() once,
-// and await Stop() before the store stops.
-class SpaceMeter {
+// Thread: the engine's. Borrows what the world names. Its constructor reads the file and registers the metrics.
+class SpaceMeter final : public service::Service {
  public:
-  explicit SpaceMeter(Node::Parts* parts);
+  struct World {
+    async::Executor executor;
+    const base::Clock* clock = nullptr;
+    const mffs::Volume* volume = nullptr;
+    const replog::Log* log = nullptr;
+    store::MailStore* store = nullptr;
+    const queue::MailQueue* queue = nullptr;
+    const VolumeGrowth* growth = nullptr;
+    async::WorkerPool* worker = nullptr;
+    base::MetricsRegistry* metrics = nullptr;
+    std::string path;
+  };
 
-  void Start();
-  async::Task<void> Stop();
+  explicit SpaceMeter(World world);
+
+  void Start() override;
+  std::vector<service::Job> Jobs() override;
+  void AddFindings(service::Findings* findings) const override;
+  async::Task<void> Stop() override;
 
   // As admin::op::kSpace. It waits for a fraction of a second at most.
   async::Task<boost::json::object> Report();
-  // For `status`. Nothing: the volume will not be full soon.
-  std::optional<std::string> Warning() const;
-  // Returns what an operator can do about a full volume.
-  std::string HowToMakeRoom() const;
   MailTally& tally() { return tally_; }
 
  private:
+  // Each of these three returns the text of its finding, or nothing if the node does not have that finding.
+  std::optional<std::string> WhyMailIsDeferred() const;
+  std::optional<std::string> WhySpaceIsLow() const;
+  std::optional<std::string> WhenVolumeIsFull() const;
+  std::string HowToMakeRoom() const;
+
   void AddMetrics();
   std::uint64_t UsedBytes() const;
   std::uint64_t SavedBytes() const;
   std::uint64_t RoomBytes() const;
   std::optional<std::chrono::seconds> TimeUntilFull() const;
 
-  async::Task<void> Run();
   void Measure();
-  async::Task<void> Save();
+  async::Task<base::Result<service::NextRun>> MeasureAndSave();
+  void LogUnsaved(const base::Error& error) const;
 
-  Node::Parts* parts_;
-  std::string path_;
+  const World world_;
   MailTally tally_;
   UsageTrend trend_;
   std::optional<base::SteadyTime> measured_until_;  // Nothing: it has not been started.
-  async::TaskGroup task_;
 };
 
 }  // namespace node

@@ -11,7 +11,6 @@
 #include "base/size.h"
 #include "mffs/device/file/background_zeroer.h"
 #include "mffs/device/preallocate.h"
-#include "node/node_parts.h"
 
 namespace node {
 namespace {
@@ -23,13 +22,13 @@ constexpr std::uint64_t kSuperblocksBytes = 2u << 20;  // And what the device ha
 
 // As a start does for what is unused then. The volume takes none of it before it has grown, so that all can be offered.
 // While an earlier zeroer is at work, the next start does it.
-void ZeroAhead(Node::Parts* parts, std::uint64_t from, std::uint64_t to) {
-  std::unique_ptr<mffs::BackgroundZeroer>& zeroer = parts->volume_file.zeroer;
+void ZeroAhead(const VolumeGrowth::World& world, std::uint64_t from, std::uint64_t to) {
+  std::unique_ptr<mffs::BackgroundZeroer>& zeroer = world.file->zeroer;
   if (zeroer != nullptr && !zeroer->progress().ended) return;
-  auto next = mffs::BackgroundZeroer::Open(parts->volume_file.path, {});
+  auto next = mffs::BackgroundZeroer::Open(world.file->path, {});
   if (!next) return;  // First writes are slower, no more.
   (*next)->Offer(from, to - from);
-  (*next)->NotifyClaimable(parts->volume->ClaimRetry());
+  (*next)->NotifyClaimable(world.volume->ClaimRetry());
   (*next)->Start();
   zeroer = *std::move(next);
 }
@@ -43,15 +42,11 @@ base::Error NoRoomToGrow(const VolumeSpace& file) {
 
 }  // namespace
 
-VolumeGrowth::VolumeGrowth(Node::Parts* parts)
-    : parts_(parts),
-      size_max_(parts->config.volume_size_max),
-      lock_(parts->executor()),
-      size_max_set_(parts->executor()),
-      task_(parts->executor(), "volume growth") {
-  parts->metrics.AddCallback("posthorn_volume_growth_blocked",
-                             "1 while the volume should grow by itself and cannot, as on a full file system.",
-                             [this] { return trouble_ ? 1.0 : 0.0; });
+VolumeGrowth::VolumeGrowth(World world, std::uint64_t size_max)
+    : world_(std::move(world)), size_max_(size_max), lock_(world_.executor) {
+  world_.metrics->AddCallback("posthorn_volume_growth_blocked",
+                              "1 while the volume should grow by itself and cannot, as on a full file system.",
+                              [this] { return trouble_ ? 1.0 : 0.0; });
 }
 
 void VolumeGrowth::AddTo(admin::CommandTable* table) {
@@ -61,12 +56,20 @@ void VolumeGrowth::AddTo(admin::CommandTable* table) {
 void VolumeGrowth::SetSizeMax(std::uint64_t bytes) {
   size_max_ = bytes;
   next_inspection_ = {};
-  size_max_set_.NotifyAll();
+  size_max_set_.Wake();
 }
 
-async::Task<void> VolumeGrowth::Start() {
-  co_await InspectFile();
-  task_.Spawn(Run());
+std::vector<service::Job> VolumeGrowth::Jobs() {
+  return {{.name = "volume growth",
+           .retry_max = kFileSystemInspectedEvery,
+           .trigger = &size_max_set_,
+           .log_failure = [this](const base::Error& error) { LogFailure(error); },
+           .has_own_finding = true,
+           .run = [this] { return Tend(); }}};
+}
+
+void VolumeGrowth::AddFindings(service::Findings* findings) const {
+  service::AddFinding(service::FindingCode::kVolumeCannotGrow, trouble_, findings);
 }
 
 std::string VolumeGrowth::HowToEnlarge() const {
@@ -81,13 +84,13 @@ admin::Answer VolumeGrowth::GrowByCommand(admin::op::VolumeGrow request) {
     ASSIGN_OR_CO_RETURN(file_bytes, base::ParseSize(request.size));
   }
   const async::TaskLock::Held held = co_await lock_.Take();
-  const std::uint64_t before = parts_->volume->Status().space.capacity_bytes;
+  const std::uint64_t before = world_.volume->Status().space.capacity_bytes;
   CO_RETURN_IF_ERROR(co_await GrowTo(file_bytes));
-  co_return boost::json::object{{"bytes_before", before}, {"bytes", parts_->volume->Status().space.capacity_bytes}};
+  co_return boost::json::object{{"bytes_before", before}, {"bytes", world_.volume->Status().space.capacity_bytes}};
 }
 
 GrowthPlan VolumeGrowth::Plan() const {
-  const mffs::SpaceStatus volume = parts_->volume->Status().space;
+  const mffs::SpaceStatus volume = world_.volume->Status().space;
   if (!file_) return {.largest = volume};
   GrowthPlan plan = PlanGrowth(volume, *file_, size_max_);
   // A quota or a limit on file sizes can stop it although the file system has room. A cluster must not count on that.
@@ -95,23 +98,24 @@ GrowthPlan VolumeGrowth::Plan() const {
   return plan;
 }
 
-async::Task<void> VolumeGrowth::Run() {
-  for (;;) {
-    const bool is_inspection_due = parts_->world.clock->SteadyNow() >= next_inspection_;
-    // After a failure it waits for the next inspection.
-    if (is_inspection_due || (!trouble_ && Plan().next_file_bytes != 0)) NoteOutcome(co_await GrowIfDue());
-    co_await size_max_set_.WaitFor(file_ ? kGrowthCheckedEvery : kFileSystemInspectedEvery);
+async::Task<base::Result<service::NextRun>> VolumeGrowth::Tend() {
+  if (trouble_ || world_.clock->SteadyNow() >= next_inspection_ || Plan().next_file_bytes != 0) {
+    const base::Result<> grown = co_await GrowIfDue();
+    if (!grown) trouble_ = "the volume cannot grow: " + grown.error().message();
+    CO_RETURN_IF_ERROR(grown);
+    trouble_.reset();
   }
+  if (!file_) co_return service::NextRun::After(kFileSystemInspectedEvery);
+  co_return service::NextRun::After(kGrowthCheckedEvery);
 }
 
 async::Task<void> VolumeGrowth::InspectFile() {
-  next_inspection_ = parts_->world.clock->SteadyNow() + kFileSystemInspectedEvery;
+  next_inspection_ = world_.clock->SteadyNow() + kFileSystemInspectedEvery;
   if (size_max_ == 0) {
     file_.reset();
     co_return;
   }
-  const auto found =
-      co_await parts_->file_worker.Run([path = parts_->volume_file.path] { return FindVolumeSpace(path); });
+  const auto found = co_await world_.worker->Run([path = world_.file->path] { return FindVolumeSpace(path); });
   if (found) file_ = *found;
 }
 
@@ -125,32 +129,25 @@ async::Task<base::Result<>> VolumeGrowth::GrowIfDue() {
 }
 
 async::Task<base::Result<>> VolumeGrowth::GrowTo(std::optional<std::uint64_t> file_bytes) {
-  mffs::BlockDevice* const device = parts_->world.device.get();
+  mffs::BlockDevice* const device = world_.device;
   const std::uint64_t old_end = device->size_bytes();
   if (file_bytes) {
     ASSIGN_OR_CO_RETURN(const base::Result<> longer,
-                        co_await parts_->file_worker.Run([path = parts_->volume_file.path, bytes = *file_bytes] {
+                        co_await world_.worker->Run([path = world_.file->path, bytes = *file_bytes] {
                           return mffs::LengthenFile(path, bytes);
                         }));
     CO_RETURN_IF_ERROR(longer);
   }
   CO_RETURN_IF_ERROR(device->FindSize());
   const std::uint64_t new_end = device->size_bytes() - kSuperblocksBytes;
-  if (new_end > old_end) ZeroAhead(parts_, old_end, new_end);
-  co_return co_await parts_->volume->Grow();
+  if (new_end > old_end) ZeroAhead(world_, old_end, new_end);
+  co_return co_await world_.volume->Grow();
 }
 
-void VolumeGrowth::NoteOutcome(const base::Result<>& outcome) {
-  if (outcome) {
-    trouble_.reset();
-    return;
-  }
-  if (!trouble_) {
-    base::LogWarning("volume_growth_blocked", {{"path", parts_->volume_file.path},
-                                               {"why", outcome.error().message()},
-                                               {"do", "remove the cause; the volume then grows by itself"}});
-  }
-  trouble_ = "the volume cannot grow: " + outcome.error().message();
+void VolumeGrowth::LogFailure(const base::Error& error) const {
+  base::LogWarning("volume_growth_blocked", {{"path", world_.file->path},
+                                             {"why", error.message()},
+                                             {"do", "remove the cause; the volume then grows by itself"}});
 }
 
 }  // namespace node

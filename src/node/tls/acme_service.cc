@@ -10,9 +10,7 @@
 #include "async/deadline.h"
 #include "base/log.h"
 #include "cluster/map/node_settings.h"
-#include "net/http/https.h"
-#include "node/accounts/account_service.h"
-#include "node/node_parts.h"
+#include "cluster/member/member.h"
 
 namespace node {
 namespace {
@@ -46,21 +44,23 @@ class SiteValueStorage final : public acme::Storage {
   store::MailStore* const store_;
 };
 
-async::Task<base::Result<bool>> HasAddressInDns(Node::Parts* parts, std::string name) {
+async::Task<base::Result<bool>> HasAddressInDns(net::Resolver* resolver, std::string name) {
   for (const net::DnsType type : {net::DnsType::kA, net::DnsType::kAaaa}) {
-    ASSIGN_OR_CO_RETURN(const net::DnsAnswer answer, co_await parts->outgoing->resolver()->LookUp(name, type));
+    ASSIGN_OR_CO_RETURN(const net::DnsAnswer answer, co_await resolver->LookUp(name, type));
     if (!answer.records.empty()) co_return true;
   }
   co_return false;
 }
 
-// Logs a trouble when it begins. A failover or a busy index passes by itself.
+// Returns an empty string after a success, and after a failover or a busy index, which pass by themselves.
 template <class T>
-void NoteAcmeTrouble(std::string* trouble, const base::Result<T>& result) {
-  const std::string now = result || cluster::member::MayPass(result.error()) ? "" : result.error().message();
-  if (std::exchange(*trouble, now) == now || now.empty()) return;
+std::string AcmeTroubleOf(const base::Result<T>& result) {
+  return result || cluster::member::MayPass(result.error()) ? "" : result.error().message();
+}
+
+void LogAcmeTrouble(const base::Error& error) {
   base::LogError("acme_stalled",
-                 {{"why", now}, {"do", "fix that; certificates are not renewed or installed until then"}});
+                 {{"why", error.message()}, {"do", "fix that; certificates are not renewed or installed until then"}});
 }
 
 std::string FailureText(const acme::Certificate& certificate, const std::string& id, std::string_view challenge) {
@@ -77,80 +77,88 @@ std::string FailureText(const acme::Certificate& certificate, const std::string&
 
 }  // namespace
 
-base::Result<std::unique_ptr<AcmeService>> AcmeService::Make(Node::Parts* parts) {
-  ASSIGN_OR_RETURN(AcmeAccess first, ReadAcmeAccess(parts->config));
-  std::unique_ptr<AcmeService> service(new AcmeService(parts, std::move(first)));
-  AcmeService* const self = service.get();
-  parts->reloader.Add("acme", [self](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
-    ASSIGN_OR_RETURN(AcmeAccess access, ReadAcmeAccess(effective));
-    return [self, effective, access] {
-      self->config_ = effective;
-      self->access_ = access;
-      self->installer_.NoteReload();
-      self->Wake();
+AcmeService::AcmeService(World world, NodeConfig config, AcmeAccess access)
+    : world_(std::move(world)),
+      config_(std::move(config)),
+      access_(std::move(access)),
+      storage_(std::make_unique<SiteValueStorage>(world_.store)),
+      state_(world_.executor, storage_.get()),
+      installer_(world_.executor, &state_, world_.tls, world_.worker),
+      renewer_(RenewerWorld()) {
+  world_.reloader->Add("acme", [this](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
+    ASSIGN_OR_RETURN(AcmeAccess next, ReadAcmeAccess(effective));
+    return [this, effective, next] {
+      config_ = effective;
+      access_ = next;
+      installer_.NoteReload();
+      Wake();
     };
   });
-  parts->metrics.AddCallback("posthorn_acme_renewal_failing",
-                             "ACME certificates that cannot be obtained, renewed or installed.",
-                             [self] { return static_cast<double>(self->Warnings().size()); });
-  service->installer_.AddTo(&parts->public_routes);
-  return service;
+  world_.metrics->AddCallback("posthorn_acme_renewal_failing",
+                              "ACME certificates that cannot be obtained, renewed or installed.",
+                              [this] { return static_cast<double>(Warnings().size()); });
+  installer_.AddTo(world_.public_routes);
 }
-
-AcmeService::AcmeService(Node::Parts* parts, AcmeAccess access)
-    : parts_(parts),
-      config_(parts->config),
-      access_(std::move(access)),
-      storage_(std::make_unique<SiteValueStorage>(parts->store.get())),
-      state_(parts->executor(), storage_.get()),
-      installer_(parts->executor(), &state_, parts->tls.get(), &parts->file_worker),
-      renewer_(RenewerWorld()),
-      wake_(parts->executor()),
-      tasks_(parts->executor(), "acme") {}
 
 acme::Renewer::World AcmeService::RenewerWorld() {
   const auto counter = [this](const char* labels) {
-    return &parts_->metrics.AddCounter("posthorn_acme_orders", "Attempts of this node to get a certificate.", labels);
+    return &world_.metrics->AddCounter("posthorn_acme_orders", "Attempts of this node to get a certificate.", labels);
   };
   return {.state = &state_,
           .responder = this,
-          .clock = parts_->world.clock,
+          .clock = world_.clock,
           .transport = std::bind_front(&AcmeService::Send, this),
           .sleep = async::Sleep,
-          .has_address = std::bind_front(HasAddressInDns, parts_),
+          .has_address = std::bind_front(HasAddressInDns, world_.resolver),
           .issued = counter("outcome=\"issued\""),
           .failed = counter("outcome=\"failed\"")};
 }
 
-void AcmeService::Start() {
-  tasks_.Spawn(Follow());
-  tasks_.Spawn(Renew());
+std::vector<service::Job> AcmeService::Jobs() {
+  return {{.name = "installation of certificates",
+           .retry_max = kAfterAcmeTrouble,
+           .trigger = &follow_now_,
+           .log_failure = LogAcmeTrouble,
+           .has_own_finding = true,
+           .run = [this] { return Follow(); }},
+          {.name = "renewal of certificates",
+           .where = service::Where::kCoordinator,
+           .retry_max = kAfterAcmeTrouble,
+           .trigger = &renew_now_,
+           .on_deposed = [this] { DropRenewals(); },
+           .log_failure = LogAcmeTrouble,
+           .has_own_finding = true,
+           .run = [this] { return Renew(); }}};
+}
+
+void AcmeService::AddFindings(service::Findings* findings) const {
+  service::AddFindings(service::FindingCode::kCertificateRenewalFailing, Warnings(), findings);
 }
 
 // A node that waits to join a cluster must stay empty.
 async::Task<bool> AcmeService::IsInCharge() const {
-  if (parts_->replicas != nullptr) co_return parts_->replicas->serves();
-  const bool awaits_join = co_await parts_->join_gate->AwaitsJoin();
-  co_return !awaits_join && parts_->replicas == nullptr;
+  if (world_.has_replicas()) co_return world_.is_coordinator();
+  const bool awaits_join = co_await world_.join_gate->AwaitsJoin();
+  co_return !awaits_join && !world_.has_replicas();
 }
 
 std::vector<acme::Wanted> AcmeService::WantedNow() const {
   std::vector<std::string> hosts;
-  if (const cluster::member::Member* const member = parts_->cluster->member()) {
+  if (const cluster::member::Member* const member = world_.cluster->member()) {
     const cluster::map::UserMap& map = member->map().map();
     for (const auto& [id, row] : map.nodes) {
       const bool is_other = id != member->self() && row.state != cluster::map::Node::State::kRemoved;
       if (is_other) hosts.push_back(cluster::map::HostNameOf(map, id));
     }
   }
-  return WantedCertificatesOf(parts_->accounts->domains().AddTo(config_), std::move(hosts));
+  return WantedCertificatesOf(world_.with_managed_domains(config_), std::move(hosts));
 }
 
 std::vector<std::string> AcmeService::Warnings() const {
   std::vector<std::string> warnings;
   if (!is_on()) return warnings;
   for (const auto& [id, certificate] : state_.certificates()) {
-    if (!acme::IsFailing(id, certificate, parts_->world.clock->WallNow())) continue;
+    if (!acme::IsFailing(id, certificate, world_.clock->WallNow())) continue;
     warnings.push_back(FailureText(certificate, id, config_.acme_challenge));
   }
   const std::string& trouble = follow_trouble_.empty() ? renew_trouble_ : follow_trouble_;
@@ -158,32 +166,36 @@ std::vector<std::string> AcmeService::Warnings() const {
   return warnings;
 }
 
-async::Task<void> AcmeService::Follow() {
-  for (;;) {
-    while (!is_on()) co_await wake_.Wait();
-    const base::Result<> updated = co_await Update();
-    NoteAcmeTrouble(&follow_trouble_, updated);
-    co_await wake_.WaitFor(follow_trouble_.empty() ? kBetweenAcmeUpdates : kAfterAcmeTrouble);
-  }
+async::Task<base::Result<service::NextRun>> AcmeService::Follow() {
+  if (!is_on()) co_return service::NextRun::WhenWoken();
+  const base::Result<> updated = co_await Update();
+  follow_trouble_ = AcmeTroubleOf(updated);
+  if (!follow_trouble_.empty()) co_return base::Error(updated.error());
+  co_return service::NextRun::After(kBetweenAcmeUpdates);
 }
 
-async::Task<void> AcmeService::Renew() {
-  for (;;) {
-    while (!is_on()) co_await wake_.Wait();
-    base::Result<bool> has_worked = false;
-    if (co_await IsInCharge() && is_on()) {
-      acme::Plan plan{.account = access_.account,
-                      .challenge_type = config_.acme_challenge,
-                      .profile = config_.acme_profile,
-                      .certificates = WantedNow()};
-      has_worked = co_await renewer_.Step(std::move(plan));
-    } else {
-      renewer_.ForgetForced();
-    }
-    NoteAcmeTrouble(&renew_trouble_, has_worked);
-    if (!has_worked) renewer_.ForgetForced();
-    if (!has_worked.value_or(false)) co_await wake_.WaitFor(has_worked ? kBetweenAcmeSteps : kAfterAcmeTrouble);
+async::Task<base::Result<service::NextRun>> AcmeService::Renew() {
+  using service::NextRun;
+  const bool is_in_charge = is_on() && co_await IsInCharge();
+  if (!is_in_charge || !is_on()) {
+    DropRenewals();
+    co_return is_on() ? NextRun::After(kBetweenAcmeSteps) : NextRun::WhenWoken();
   }
+  acme::Plan plan{.account = access_.account,
+                  .challenge_type = config_.acme_challenge,
+                  .profile = config_.acme_profile,
+                  .certificates = WantedNow()};
+  const base::Result<bool> has_worked = co_await renewer_.Step(std::move(plan));
+  renew_trouble_ = AcmeTroubleOf(has_worked);
+  if (has_worked) co_return *has_worked ? NextRun::AtOnce() : NextRun::After(kBetweenAcmeSteps);
+  renewer_.ForgetForced();
+  if (!renew_trouble_.empty()) co_return base::Error(has_worked.error());
+  co_return NextRun::After(kAfterAcmeTrouble);
+}
+
+void AcmeService::DropRenewals() {
+  renewer_.ForgetForced();
+  renew_trouble_.clear();
 }
 
 // The operator has named the CA, so it may be on this machine.
@@ -191,10 +203,8 @@ async::Task<base::Result<net::http::Response>> AcmeService::Send(acme::Url url, 
   const bool is_in_charge = co_await IsInCharge();
   if (!is_in_charge || !is_on())
     co_return base::Error(base::Errc::kBusy, "this node has stopped ordering certificates");
-  const net::http::HttpsTransport transport{.resolver = parts_->outgoing->resolver(),
-                                            .connect = parts_->outgoing->Connector(),
-                                            .refuses_loopback = false,
-                                            .answering = answering_};
+  const net::http::HttpsTransport transport{
+      .resolver = world_.resolver, .connect = world_.connect, .refuses_loopback = false, .answering = answering_};
   net::http::HttpsOptions options{
       .port = url.port, .client = {.timeout = kCaAnswersWithin}, .authorities = access_.authorities};
   co_return co_await net::http::SendHttps(&transport, std::move(url.host), std::move(request), std::move(options));
@@ -205,7 +215,7 @@ async::Task<base::Result<>> AcmeService::Publish(acme::Challenge challenge) {
   CO_RETURN_IF_ERROR(co_await state_.SetChallenge(std::move(challenge)));
   // The challenge is answered even if this fails over the certificate files, which Follow() tells.
   base::Ignore(co_await Update());
-  if (parts_->replicas != nullptr) co_await async::Sleep(kChallengeSpreadTime);
+  if (world_.has_replicas()) co_await async::Sleep(kChallengeSpreadTime);
   co_return base::Result<>();
 }
 
@@ -222,7 +232,7 @@ async::Task<void> AcmeService::Withdraw(acme::Challenge challenge) {
 }
 
 async::Task<base::Result<>> AcmeService::ChangeRecord(std::string action, acme::Challenge challenge) {
-  return acme::RunDnsCommand(&parts_->file_worker, {config_.acme_dns_command, config_.acme_dns_command_timeout},
+  return acme::RunDnsCommand(world_.worker, {config_.acme_dns_command, config_.acme_dns_command_timeout},
                              std::move(action), std::move(challenge));
 }
 

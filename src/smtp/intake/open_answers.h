@@ -20,6 +20,7 @@
 #include "base/result.h"
 #include "gateway/client.h"
 #include "net/connection.h"
+#include "service/service.h"
 #include "smtp/intake/answer.h"
 #include "smtp/intake/answer_table.h"
 #include "smtp/intake/mail_mark.h"
@@ -43,7 +44,7 @@ struct OpenAnswersOptions {
 // their client and the clock, which outlive it.
 // Durability: the entry that accepts a mail leaves its answer open, and a later one closes it, so that after a restart
 // all are known that may be lost. Memory: some 200 bytes a mail and 4 a recipient, `lost_max` mails and one a session.
-class OpenAnswers final : public Answers {
+class OpenAnswers final : public Answers, public service::Service {
  public:
   OpenAnswers(gateway::Client* mail, const base::Clock* clock, OpenAnswersOptions options = {});
 
@@ -57,7 +58,7 @@ class OpenAnswers final : public Answers {
   // `most`.
   async::Task<void> Flush(std::chrono::milliseconds most);
   // Writes what has arrived. When the last session has ended, before the log stops.
-  async::Task<void> Stop();
+  async::Task<void> Stop() override;
   // Ends as a crash does, and writes nothing: for tests.
   async::Task<void> GiveUp();
 

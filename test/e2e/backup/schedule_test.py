@@ -127,6 +127,18 @@ class OneNodeTest(ScheduleCase):
         self.assertTrue(-60 < self.seconds_until("next_backup") <= 24 * 3600)
         self.assertEqual(self.problems(), [])
 
+    def test_the_schedule_is_in_the_time_zone_of_the_site(self) -> None:
+        self.start()
+        schedule = far_from_now()
+        self.configure(target=self.target, schedule=schedule, drill_schedule="")
+        self.await_history(("run", "ok"))
+        in_utc = datetime.datetime.fromisoformat(self.state()["next_backup"])
+        config = pathlib.Path(self.node.config)
+        config.write_text('time_zone = "Asia/Tokyo"\n' + config.read_text())
+        self.posthorn("reload")
+        self.assertEqual(in_utc - datetime.datetime.fromisoformat(self.state()["next_backup"]), datetime.timedelta(hours=9))
+        self.assertIn(f"(schedule: {schedule} Asia/Tokyo)", self.posthorn("backup", "status"))
+
     def test_a_failure_warns_and_is_retried_later(self) -> None:
         self.start()
         pathlib.Path(self.target).write_text("no folder")

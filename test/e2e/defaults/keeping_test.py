@@ -12,6 +12,7 @@ import re
 import smtplib
 import sys
 import unittest
+import unittest.mock
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from defaults.default_site import ADMIN, ANN, BOB, PASSWORD, DefaultSite, message, with_files
@@ -39,6 +40,17 @@ def warnings_of(site):
     return " ".join(row["warning"] for row in site.call("status")["warnings"])
 
 
+def quick_findings():
+    """A site that starts in this context mails a lasting finding within seconds."""
+    return unittest.mock.patch.dict(os.environ, POSTHORN_TEST_ROUND_MS="500")
+
+
+def is_mailed(site, finding):
+    """Findings that begin together share a mail, whose subject names only one of them."""
+    texts = (mail.get_payload(decode=True).decode() for subject, mail in site.mails(account=ADMIN).items() if subject.endswith(" found"))
+    return any(f"\n{finding}: " in text for text in texts)
+
+
 class VolumeTest(unittest.TestCase):
     def test_it_grows_as_far_as_its_file_system_allows(self):
         site = self.enterContext(DefaultSite())
@@ -47,6 +59,7 @@ class VolumeTest(unittest.TestCase):
         self.assertGreater(space["limit_bytes"], space["capacity_bytes"])
 
     def test_a_full_one_defers_mail_tells_the_administrator_and_keeps_what_was_deleted(self):
+        self.enterContext(quick_findings())
         site = self.enterContext(DefaultSite({"volume.size_max": 0}))  # The limit stands for a full file system.
         append(site, ANN, "of the removed account")
         site.run("user", "remove", ANN, "--yes")
@@ -58,12 +71,10 @@ class VolumeTest(unittest.TestCase):
                 while client.append("INBOX", None, None, heavy_mail("large", UNPACKED_SIZE))[0] == "OK":
                     pass
             return site.call("status")["volume"]["space_level"] == "new_refused"
-
-        def letters():
-            return [mail for subject, mail in site.mails(account=ADMIN).items() if subject.endswith(" is full")]
-        wait_until(lambda: is_full() and letters(), "the administrator's mail", 180)  # Cleaning may free a segment in between.
-        for text in (letters()[0].get_payload(decode=True).decode(), warnings_of(site)):
-            self.assertIn("posthorn undelete purge", text)
+        # Cleaning may free a segment in between.
+        wait_until(lambda: is_full() and is_mailed(site, "volume_full"), "the administrator's mail", 180)
+        self.assertTrue(is_mailed(site, "volume_space_low"))
+        self.assertIn("posthorn undelete purge", warnings_of(site))
         with self.assertRaisesRegex(smtplib.SMTPException, r"\b45\d\b"):
             for _ in range(100):  # A volume that has just filled is cleaned, which may free a segment.
                 site.receive(message("new") + base64.encodebytes(os.urandom(90_000)).decode().replace("\n", "\r\n"), BOB)
@@ -100,6 +111,7 @@ class VolumeTest(unittest.TestCase):
             self.assertEqual(site.mails("INBOX", account).keys() | site.mails("Junk", account).keys(), accepted)
 
     def test_an_account_cannot_fill_it_with_deleted_mail(self):
+        self.enterContext(quick_findings())
         site = self.enterContext(DefaultSite({"volume.size_max": 0, "quota.bytes": "3MiB"}))
 
         def churn():
@@ -117,7 +129,7 @@ class VolumeTest(unittest.TestCase):
         with self.assertRaisesRegex(smtplib.SMTPRecipientsRefused, "452"):
             site.receive(message("deferred"), BOB)
         append(site, ANN, "of another account")
-        self.assertEqual(site.folder_of(f"Mail for {BOB} is deferred", ADMIN), "INBOX")
+        wait_until(lambda: is_mailed(site, f"deleted_mail_excessive ({BOB})"), "the administrator's mail")
         self.assertGreater(site.call("undelete.list", address=BOB)["mails"], 12)
         site.run("undelete", "purge", "--older-than", "0", "--yes")
         wait_until(lambda: "counts as full" not in warnings_of(site), "the end of the warning")

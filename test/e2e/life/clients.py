@@ -28,7 +28,6 @@ HTTPS_PORT = 2443
 ATTACHMENT_BYTES = {"offer": 200_000, "film": 3_000_000}  # All mails of such a kind have the same file.
 SYSTEM_FLAGS = {"$answered": "\\Answered", "$draft": "\\Draft", "$flagged": "\\Flagged", "$seen": "\\Seen"}
 LOGIN_NOTICE = "An administrator has logged in to your account"
-SPACE_NOTICE = "The mail volume of "
 FINDING_NOTICE = "Posthorn at "
 
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -52,7 +51,7 @@ def is_invitation(mail):
 
 def is_left_out(mail):
     """The model has none of the mails that the site writes itself."""
-    return mail == LOGIN_NOTICE or mail.startswith((SPACE_NOTICE, FINDING_NOTICE)) or is_invitation(mail)
+    return mail == LOGIN_NOTICE or mail.startswith(FINDING_NOTICE) or is_invitation(mail)
 
 
 def persist(attempt, before_retry=lambda: None):

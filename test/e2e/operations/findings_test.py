@@ -8,7 +8,7 @@ import sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from backup.schedule_test import ScheduleCase, far_from_now
 from fixtures.cluster_case import PATIENCE, run_cluster_tests
-from fixtures.organisation import BOB, Json, OrganisationCase
+from fixtures.organisation import ALICE, BOB, Json
 from fixtures.posthorn_node import wait_until
 
 # tools/ is on the path by posthorn_node.
@@ -24,11 +24,15 @@ def findings_of(node: ClusterNode, code: str, call: str = "status") -> list[Json
 class OneNodeTest(ScheduleCase):
     def test_a_failed_backup_is_mailed_and_so_is_its_end_after_a_restart(self) -> None:
         self.start()
-        self.posthorn("role", "set", BOB, "admin")
+        for account in (ALICE, BOB):
+            self.posthorn("role", "set", account, "admin")
         pathlib.Path(self.target).write_text("no folder")
         self.configure(target=self.target, schedule=far_from_now(), drill_schedule="")
         subject = f"Posthorn at {self.node.call('status')['hostname']}: backup_failed"
-        self.await_subjects(BOB, f"{subject} found")
+        for account in (ALICE, BOB):
+            self.await_subjects(account, f"{subject} found")
+        # One mail is queued for all of them or for none, so a retry repeats nothing.
+        self.assertEqual(len({mail["Message-ID"] for account in (ALICE, BOB) for mail in self.mails(account).values()}), 1)
         self.restart()
         os.remove(self.target)
         self.posthorn("backup", "start", "--wait")
@@ -43,13 +47,24 @@ class OneNodeTest(ScheduleCase):
         os.mkdir(self.target)
         wait_until(lambda: findings_of(self.node, "backup_target_lost"), "the finding", PATIENCE)
         self.assertIn(f"warning: backup.target: the backups at {self.target} cannot be listed", self.posthorn("status"))
+        self.assertEqual(self.problems(), ["target_lost"])
         os.rename(self.target + "-away", self.target)
         wait_until(lambda: not findings_of(self.node, "backup_target_lost"), "its end", PATIENCE)
         self.assertEqual(self.history(), [("run", "ok")])
 
 
-class ClusterTest(OrganisationCase):
+class ClusterTest(ScheduleCase):
     node_count = 3
+
+    def test_backup_status_shows_the_lost_folder_of_a_node_that_is_not_the_coordinator(self) -> None:
+        self.start()
+        home = settle(self.nodes)
+        keeper = next(node for node in self.nodes if node is not home)
+        self.configure(target=self.target, schedule=far_from_now(), drill_schedule="", node=keeper.number)
+        self.await_history(("run", "ok"))
+        os.rename(self.target, self.target + "-away")
+        os.mkdir(self.target)
+        wait_until(lambda: all("target_lost" in str(self.state(node)["problems"]) for node in self.nodes), "the problem", PATIENCE)
 
     def test_what_one_node_finds_on_its_disk_is_the_same_finding_at_all(self) -> None:
         def nodes_with_copy(asked: ClusterNode) -> list[list[int]]:

@@ -349,7 +349,7 @@ class SetupTest(Folder):
         self.assertIn('there is no time zone "Tokyo"', said)
         keys = tomllib.loads(self.read())
         self.assertEqual((keys["filter"]["clamd"], keys["time_zone"], keys["console"]["suggest_colleagues"]), (CLAMD, "Asia/Tokyo", True))
-        self.assertEqual(keys["backup"]["schedule"], "18:30", "03:30 in Tokyo")
+        self.assertEqual(keys["backup"]["schedule"], "03:30")
 
     def test_https_is_opened_unless_it_is_refused_or_taken(self) -> None:
         own = '[mail]\ndomains = ["example.test"]\n[imap]\nlisten_tls = ["127.0.0.1:993"]\n'

@@ -250,7 +250,8 @@ export interface BackupProblem {
     | "verify_failed"
     | "paused"
     | "wrong_node"
-    | "damaged";
+    | "damaged"
+    | "target_lost";
   text: string;
   is_warning: boolean;
 }
@@ -286,6 +287,7 @@ export interface BackupState {
   target: string;
   schedule: string;
   drill_schedule: string;
+  time_zone?: string;
   is_encrypted: boolean;
   is_paused: boolean;
   node?: number;

@@ -17,8 +17,6 @@
 #include "app/privileges.h"
 #include "backup/target/address.h"
 #include "backup/target/pasted_key.h"
-#include "base/clock.h"
-#include "deliver/quarantine/time_of_day.h"
 #include "mail/ascii.h"
 #include "mail/text/typed_text.h"
 #include "node/backup/schedule.h"
@@ -56,7 +54,7 @@ constexpr std::array<BackupSetupKey, 9> kBackupSetupKeys{{
     {"sftp_known_hosts_file", &BackupAnswers::sftp_known_hosts_file, &NodeConfig::backup_sftp_known_hosts_file, "FILE",
      "The SFTP server's host keys, as ssh-keyscan prints them"},
     {"schedule", &BackupAnswers::schedule, &NodeConfig::backup_schedule, "TIMES",
-     "When to back up, in UTC, or none (default: at 03:30 in the site's time zone)"},
+     "When to back up, in the site's time zone or else in UTC, or none (default: 03:30)"},
 }};
 
 constexpr std::string_view kBackupOffer =
@@ -87,14 +85,6 @@ Result<std::string> CheckBackupSchedule(const std::string& typed) {
   return typed;
 }
 
-// Returns the time in UTC that is 03:30 at the site today.
-std::string NightInUtc(const std::string& time_zone) {
-  constexpr long kDayMinutes = 24L * 60;
-  const std::chrono::minutes ahead = deliver::held::ZoneAt(base::SystemClock().WallNow(), time_zone);
-  const long minutes = (3L * 60 + 30 - ahead.count() + kDayMinutes) % kDayMinutes;
-  return fmt::format("{:02}:{:02}", minutes / 60, minutes % 60);
-}
-
 // Asks one question after the other. Each proposes the previous answer, if there is one.
 class BackupInterview {
  public:
@@ -109,10 +99,11 @@ class BackupInterview {
     ASSIGN_OR_RETURN(const backup::TargetAddress address, backup::ParseTargetAddress(answers_.target));
     if (address.kind == backup::TargetAddress::Kind::kS3) RETURN_IF_ERROR(AskForS3());
     if (address.kind == backup::TargetAddress::Kind::kSftp) RETURN_IF_ERROR(AskForSftp(address));
-    RETURN_IF_ERROR(Ask(&BackupAnswers::schedule, {.text = "Time of the daily backup, in UTC",
-                                                   .proposal = previous_.target.empty() ? NightInUtc(time_zone) : "",
-                                                   .may_be_none = true,
-                                                   .check = CheckBackupSchedule}));
+    RETURN_IF_ERROR(Ask(&BackupAnswers::schedule,
+                        {.text = "Time of the daily backup, in " + (time_zone.empty() ? "UTC" : time_zone),
+                         .proposal = previous_.target.empty() ? "03:30" : "",
+                         .may_be_none = true,
+                         .check = CheckBackupSchedule}));
     const std::string& key_file = given_.key_file.empty() ? previous_.key_file : given_.key_file;
     if (backup::IsPastedKey(key_file))
       return base::Error(base::Errc::kInvalid, fmt::format("--backup-key-file {}", backup::kTakesFileOfKey));

@@ -125,10 +125,10 @@ std::vector<std::string> SharedConfig::DifferencesOf(raft::NodeId node) const {
   return names;
 }
 
-std::vector<std::string> SharedConfig::Troubles() const {
+void SharedConfig::AddFindings(service::Findings* findings) const {
   std::vector<std::string> troubles{taker_.trouble(), sharing_trouble_};
   std::erase(troubles, std::string());
-  return troubles;
+  service::AddFindings(service::FindingCode::kClusterStateDiffers, std::move(troubles), findings);
 }
 
 void SharedConfig::TellDifferences() {

@@ -11,28 +11,32 @@
 #include "base/result.h"
 #include "node/cluster/shared_config/config_publisher.h"
 #include "node/cluster/shared_config/config_subscriber.h"
+#include "service/finding.h"
+#include "service/service.h"
 
 namespace node {
 
 // In force is the node's own configuration with the shared keys that the user map has. What changes in the node's own
 // files, by a reload or between two starts, goes into the map, and so to all nodes. What merely differs stays out.
 //
-// Thread: the node's shard. Borrows cluster and worker. Stop() before destruction, and before that of the cluster.
-class SharedConfig {
+// Thread: the node's shard. Borrows cluster and worker. It must stop before the cluster.
+class SharedConfig final : public service::Service {
  public:
   // `own`: as its files have it, and in force so far.
   SharedConfig(SharedConfigWorld world, NodeConfig own);
 
-  // From now on it follows the map, whenever the node is in a cluster.
-  void Start() { tasks_.Spawn(Follow()); }
-  async::Task<void> Stop() { return tasks_.Stop(); }
+  // From now on it follows the map, whenever the node is in a cluster. This is no job, because it must react to
+  // a change of the map at once: a front takes no clients until it has.
+  void Start() override { tasks_.Spawn(Follow()); }
+  void AddFindings(service::Findings* findings) const override;
+  async::Task<void> Stop() override { return tasks_.Stop(); }
 
   // The node's files say this now. Errors: one of them is bad or was out of date, or the map cannot be changed; nothing
   // has changed then.
   async::Task<base::Result<ConfigChanges>> Reload(NodeConfig own);
   // All of `own` goes into the map, also what is out of date. Returns the items that change. Reload() should follow.
   async::Task<base::Result<std::vector<std::string>>> ShareAll(NodeConfig own);
-  // Before the node serves. What cannot be put in force is told by Troubles(): mail does not wait for it.
+  // Before the node serves. What cannot be put in force becomes a finding: mail does not wait for it.
   async::Task<void> AwaitInForce();
 
   // As the map has them. Errors: kCorrupt, kUnsupported.
@@ -42,8 +46,6 @@ class SharedConfig {
   // Whether this node goes by all that it has heard of.
   bool IsInForce() const { return CanUseAll() && taker_.HasTakenAll(); }
   bool CanUseAll() const { return taker_.trouble().empty(); }
-  // A sentence each.
-  std::vector<std::string> Troubles() const;
 
  private:
   async::Task<void> Follow();

@@ -12,8 +12,9 @@ std::vector<ConfigKey> StorageKeys() {
       {"hostname", &C::hostname,
        "The node's name in SMTP greetings and Received fields (Postfix: `myhostname`). Empty: the machine's name."},
       {"time_zone", &C::time_zone,
-       "The site's time zone, such as `Europe/Berlin`. It applies to `filter.digest`, to dates in Sieve scripts, and to "
-       "the days of out-of-office replies that name no zone. Empty: each machine's own.",
+       "The site's time zone, such as `Europe/Berlin`. It applies to the schedules of backups, to `filter.digest`, to "
+       "dates in Sieve scripts, and to the days of out-of-office replies that name no zone. Empty: UTC for backups, "
+       "and otherwise each machine's own.",
        kReload},
       {"data_folder", &C::data_folder,
        "Directory for everything the node writes: volume, index, epochs, self-signed certificate and control socket."},
@@ -167,7 +168,7 @@ std::vector<ConfigKey> BackupKeys() {
       {"backup.sftp_known_hosts_file", &C::backup_sftp_known_hosts_file,
        "File with the SFTP server's host keys, in the format of OpenSSH's `known_hosts`.", kReload, kFile},
       {"backup.schedule", &C::backup_schedule,
-       "When the site backs itself up to `backup.target`, as UTC times separated by commas: `03:30` is daily, `*:15` hourly and `Sun 03:30` weekly. Empty: never.",
+       "When the site backs itself up to `backup.target`, as times in `time_zone`, separated by commas: `03:30` is daily, `*:15` hourly and `Sun 03:30` weekly. Empty: never.",
        kReload},
       {"backup.drill_schedule", &C::backup_drill_schedule,
        "When a drill restores sample accounts and compares them, in the same form. It applies only while `backup.schedule` is set. Empty: never.",

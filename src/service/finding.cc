@@ -1,11 +1,11 @@
-#include "admin/findings/finding.h"
+#include "service/finding.h"
 
 #include <algorithm>
 #include <array>
 #include <cstddef>
 #include <utility>
 
-namespace admin {
+namespace service {
 namespace finding_table {
 
 using enum FindingCode;
@@ -113,7 +113,7 @@ constexpr std::array kFindingKinds = std::to_array<FindingKind>({
     {kListsNested, "lists_nested", kNote, kSite, kNever, "lists",
      "A list contains another domain's list, and the members of one may not post to the other.",
      "If they should, run the command in the text."},
-    {kVolumeFull, "volume_full", kCritical, kNode, kEndOnly, "volume.size",
+    {kVolumeFull, "volume_full", kCritical, kNode, kBeginAndEnd, "volume.size",
      "Mail is deferred for space, even if only bulk mail and suspected spam.",
      "Add disk space, or run `posthorn undelete purge`."},
     {kVolumeReadOnly, "volume_read_only", kCritical, kNode, kBeginAndEnd, "volume",
@@ -131,13 +131,16 @@ constexpr std::array kFindingKinds = std::to_array<FindingKind>({
     {kDataMissing, "data_missing", kCritical, kNode, kNever, "data_folder",
      "The node has started with a new volume, and defers mail and logins.",
      "Mount its disk or restore a backup. On a new site, create an account."},
+    {kVolumeSpaceLow, "volume_space_low", kWarning, kNode, kAtOnce, "volume.size",
+     "The volume is nearly full and cannot grow by itself, so mail will be deferred.",
+     "Add disk space, or run `posthorn undelete purge`."},
     {kVolumeCannotGrow, "volume_cannot_grow", kWarning, kNode, kBeginAndEnd, "volume.size_max",
      "The volume should grow by itself and cannot.", "Make room on its file system, or raise `volume.size_max`."},
     {kVolumeFillsUp, "volume_fills_up", kWarning, kNode, kBeginAndEnd, "volume.size",
      "At its present growth the volume is full within 14 days.", "Add disk space."},
     {kHoldsTakeSpace, "holds_take_space", kWarning, kNode, kNever, "hold",
      "The volume is short of space, and legal holds keep deleted mail.", "Add disk space."},
-    {kDeletedMailExcessive, "deleted_mail_excessive", kWarning, kNode, kNever, "undelete",
+    {kDeletedMailExcessive, "deleted_mail_excessive", kWarning, kNode, kBeginAndEnd, "undelete",
      "An account gets no mail, because its deleted mail takes too much of the volume.",
      "Run `posthorn undelete purge`, or add disk space."},
     {kChunkIndexFailed, "chunk_index_failed", kWarning, kNode, kBeginAndEnd, "chunks",
@@ -224,6 +227,8 @@ constexpr std::array kFindingKinds = std::to_array<FindingKind>({
     {kBackupTargetLost, "backup_target_lost", kWarning, kNode, kBeginAndEnd, "backup.target",
      "The backup target cannot be read, or its backups are gone.",
      "Mount its disk or check its credentials, and test it with `posthorn restore --list`."},
+    {kJobFailing, "job_failing", kWarning, kNode, kBeginAndEnd, "jobs",
+     "A background job has failed for over a minute.", "Correct the cause that the text names. The job is retried."},
     {kChecksLate, "checks_late", kWarning, kNode, kNever, "status",
      "Some checks took too long, so their findings may be missing or old.", "Look for a slow disk, directory or node."},
     {kVolumeCopyOnWrite, "volume_copy_on_write", kNote, kNode, kNever, "volume.path",
@@ -276,4 +281,4 @@ void AddFindings(FindingCode code, std::vector<std::string> details, Findings* f
   for (std::string& detail : details) findings->push_back({.code = code, .detail = std::move(detail)});
 }
 
-}  // namespace admin
+}  // namespace service

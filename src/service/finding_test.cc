@@ -1,4 +1,4 @@
-#include "admin/findings/finding.h"
+#include "service/finding.h"
 
 #include <cstdlib>
 #include <fstream>
@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-namespace admin {
+namespace service {
 namespace {
 
 std::string_view NameOfFindingScope(FindingScope scope) {
@@ -20,7 +20,7 @@ std::string_view NameOfFindingScope(FindingScope scope) {
 
 std::string_view NameOfFindingMail(FindingMail mail) {
   if (mail == FindingMail::kNever) return "no";
-  return mail == FindingMail::kBeginAndEnd ? "yes" : "at its end";
+  return mail == FindingMail::kBeginAndEnd ? "yes" : "at once";
 }
 
 std::string FindingTableAsMarkdown() {
@@ -52,4 +52,4 @@ TEST(FindingTable, IsDocumentedCodeByCode) {
 }
 
 }  // namespace
-}  // namespace admin
+}  // namespace service

@@ -11,7 +11,7 @@
 
 #include "base/clock.h"
 
-namespace admin {
+namespace service {
 
 // Findings of one severity are shown in this order. Only the names in the table are sent and stored, so the numbers
 // may change.
@@ -67,6 +67,7 @@ enum class FindingCode : std::uint8_t {
   kArchiveCopiesHeld,
   kMailDamaged,
   kDataMissing,
+  kVolumeSpaceLow,
   kVolumeCannotGrow,
   kVolumeFillsUp,
   kHoldsTakeSpace,
@@ -105,6 +106,7 @@ enum class FindingCode : std::uint8_t {
   kDnsListFailing,
   kExternalFilterSilent,
   kBackupTargetLost,
+  kJobFailing,
   kChecksLate,
   kVolumeCopyOnWrite,
   kClientsMasked,
@@ -130,7 +132,7 @@ enum class FindingScope : std::uint8_t {
 enum class FindingMail : std::uint8_t {
   kNever,
   kBeginAndEnd,
-  kEndOnly,  // Its service sends the first mail itself, because that must go earlier.
+  kAtOnce,  // The first mail does not wait to see whether the finding lasts, because later it may find no room.
 };
 
 // A row of the table.
@@ -159,8 +161,8 @@ struct Finding {
 };
 using Findings = std::vector<Finding>;
 
-// These append a finding without a subject for the sentence, or for each of the sentences.
+// Both functions append findings without a subject, one for each sentence that they are given.
 void AddFinding(FindingCode code, std::optional<std::string> detail, Findings* findings);
 void AddFindings(FindingCode code, std::vector<std::string> details, Findings* findings);
 
-}  // namespace admin
+}  // namespace service
