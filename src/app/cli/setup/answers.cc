@@ -139,13 +139,12 @@ Result<> AskForLogin(const Questions& questions, const SetupOptions& given, Setu
   return {};
 }
 
-// The password of one provider must not go to another.
+// The login at one provider must not go to another, and is not dropped unasked either.
 Result<> CheckLoginMayFollow(const std::string& former, const SetupOptions& given, const SetupAnswers& answers) {
-  const auto host_of = [](const std::string& hop) { return node::ParseHop(hop).value_or(deliver::NextHop()).host; };
+  const bool has_login = !answers.smarthost_user.empty() || !answers.smarthost_password_file.empty();
   const bool names_login = !given.smarthost_password_file.empty() || given.smarthost_user == "none";
-  if (answers.smarthost.empty() || answers.smarthost_user.empty() || names_login) return {};
-  if (host_of(former) == host_of(answers.smarthost)) return {};
-  return Error(Errc::kInvalid, "the password for " + former +
+  if (answers.smarthost.empty() || !has_login || names_login || IsSameSmarthost(former, answers.smarthost)) return {};
+  return Error(Errc::kInvalid, "the login for " + former +
                                    " is not sent to another server: add `--smarthost-password-file FILE`, or "
                                    "`--smarthost-user none`");
 }

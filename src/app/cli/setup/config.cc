@@ -12,10 +12,13 @@
 
 #include "app/cli/setup/dns_lists.h"
 #include "mail/address/address_domain.h"
+#include "node/addresses/routes.h"
 #include "node/config/config_editor.h"
 #include "node/config/config_text.h"
+#include "node/config/next_hop_keys.h"
 #include "node/config/reloader.h"
 #include "node/dns/dns_records.h"
+#include "oauth/settings.h"
 
 namespace app {
 namespace {
@@ -140,34 +143,60 @@ Result<> WriteChangedKeys(const NodeConfig& before, const NodeConfig& config, Co
   return {};
 }
 
+// Returns the table with the server and the login that were answered. Whatever else it has of a login stays only for
+// the same host, so that one provider never gets the secrets of another.
+node::NextHopConfig WithAnsweredLogin(const node::NextHopConfig& old, const node::NextHopConfig& login) {
+  const bool is_same_host = IsSameSmarthost(old.hop, login.hop);
+  if (is_same_host && !login.username.empty() && login.password_file.empty()) {
+    node::NextHopConfig kept = old;
+    kept.hop = login.hop;
+    kept.username = login.username;
+    return kept;
+  }
+  // Trust in a certificate authority, or in an unverified connection, was meant for the former host too.
+  const bool keeps_tls = is_same_host || old.tls == "implicit" || login.username.empty();
+  return {.hop = login.hop,
+          .tls = keeps_tls ? old.tls : std::string("required"),
+          .ca_file = is_same_host ? old.ca_file : std::string(),
+          .username = login.username,
+          .password_file = login.password_file,
+          .connections_max = old.connections_max,
+          .messages_per_minute = old.messages_per_minute};
+}
+
 // Sets the login in the [[next_hop]] with that index, which is added if it is the number of these tables.
 Result<> WriteNextHop(const NodeConfig& config, std::size_t index, const node::NextHopConfig& login,
                       ConfigEditor* editor) {
   const bool is_new = index == config.next_hops.size();
   if (is_new && login.username.empty()) return {};
   const node::NextHopConfig old = is_new ? node::NextHopConfig() : config.next_hops[index];
+  const node::NextHopConfig wanted = WithAnsweredLogin(old, login);
   const auto set = [&](std::string_view name, const std::string& from, const std::string& to) {
     return from == to ? Result<>() : editor->Set(fmt::format("next_hop[{}].{}", index, name), node::TomlString(to));
   };
   if (is_new) RETURN_IF_ERROR(editor->AppendTable("next_hop"));
-  RETURN_IF_ERROR(set("hop", old.hop, login.hop));
-  if (is_new) RETURN_IF_ERROR(set("tls", old.tls, "required"));
-  RETURN_IF_ERROR(set("username", old.username, login.username));
-  const bool keeps_password = !login.username.empty() && login.password_file.empty();
-  if (!keeps_password) RETURN_IF_ERROR(set("password", old.password, ""));
-  return set("password_file", old.password_file, login.password_file);
+  for (const node::NextHopTextKey& key : node::kNextHopTextKeys) {
+    RETURN_IF_ERROR(set(key.name, old.*key.member, wanted.*key.member));
+  }
+  for (const oauth::Key& key : oauth::kKeys) {
+    RETURN_IF_ERROR(set(key.name, old.oauth.*key.member, wanted.oauth.*key.member));
+  }
+  return {};
 }
 
 // The table of the former smarthost follows to the new one, or loses its login, unless another route needs it.
 // `config` has the new routes.
-Result<> WriteSmarthostLogin(const NodeConfig& config, const std::string& former, const SetupAnswers& answers,
+Result<> WriteSmarthostLogin(const NodeConfig& config, const SetupAnswers& before, const SetupAnswers& answers,
                              ConfigEditor* editor) {
+  const std::string& former = before.smarthost;
   const auto leads_there = [&former](const std::string& route) { return route.ends_with(former); };
   const bool is_former_free = !former.empty() && std::ranges::none_of(config.routes, leads_there);
   const std::size_t count = config.next_hops.size();
   const std::size_t of_former = is_former_free ? IndexOfNextHop(config, former) : count;
   if (answers.smarthost.empty()) return WriteNextHop(config, of_former, {.hop = former}, editor);
   const std::size_t own = IndexOfNextHop(config, answers.smarthost);
+  // Nobody has asked to remove a login that the new smarthost has in its own table.
+  if (own < count && before.smarthost_user.empty() && answers.smarthost_user.empty()) return {};
   return WriteNextHop(
       config, own < count ? own : of_former,
       {.hop = answers.smarthost, .username = answers.smarthost_user, .password_file = answers.smarthost_password_file},
@@ -215,12 +244,18 @@ Result<EditedConfig> EditConfig(std::string_view text, const SetupAnswers& answe
   RETURN_IF_ERROR(WriteChangedKeys(old, config, &editor));
   if (answers.smarthost != before.smarthost || answers.smarthost_user != before.smarthost_user ||
       answers.smarthost_password_file != before.smarthost_password_file)
-    RETURN_IF_ERROR(WriteSmarthostLogin(config, before.smarthost, answers, &editor));
+    RETURN_IF_ERROR(WriteSmarthostLogin(config, before, answers, &editor));
   // The empty list records the refusal, so that the next run does not open the port.
   if (answers.opens_https == false && !editor.Has(kHttpsKey))
     RETURN_IF_ERROR(editor.SetList(kHttpsKey, {}, SetupCommentOn(kHttpsKey)));
   if (editor.changes().empty()) return EditedConfig{.text = std::string(text), .changes = {}};
   return EditedConfig{.text = editor.text(), .changes = editor.changes()};
+}
+
+bool IsSameSmarthost(std::string_view one, std::string_view other) {
+  const auto first = node::ParseHop(one);
+  const auto second = node::ParseHop(other);
+  return one == other || (first && second && first->host == second->host);
 }
 
 std::vector<std::string> AddressesOfImap(const NodeConfig& config, std::uint16_t port) {

@@ -50,6 +50,9 @@ struct EditedConfig {
 // Changes only the keys of those answers that differ from ReadAnswers(text). Errors: kInvalid.
 base::Result<EditedConfig> EditConfig(std::string_view text, const SetupAnswers& answers);
 
+// Returns whether two next hops name the same host, on whatever ports.
+bool IsSameSmarthost(std::string_view one, std::string_view other);
+
 // Returns the addresses at which IMAP listens on its standard port for TLS, with `port` in place of that.
 std::vector<std::string> AddressesOfImap(const node::NodeConfig& config, std::uint16_t port);
 

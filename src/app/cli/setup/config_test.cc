@@ -164,6 +164,40 @@ TEST(EditConfig, MovesTheSmarthostsLoginUnlessAnotherRouteNeedsIt) {
   EXPECT_THAT(changed(old.hop, "").next_hops, ElementsAre(old));
 }
 
+TEST(EditConfig, LeavesNoCredentialOfASmarthostToAnotherHost) {
+  using Hop = node::NextHopConfig;
+  for (const char* const secret : {"password = 'secret'", "oauth_service_account_file = '/etc/account.json'",
+                                   "oauth_tenant = 't'\noauth_client_id = 'i'\noauth_refresh_token_file = '/etc/t'"}) {
+    const std::string own =
+        "deliver.routes = ['* smtp:old.test:587']\n[[next_hop]]\nhop = 'smtp:old.test:587'\ntls = 'encrypted'\n"
+        "ca_file = '/etc/old.pem'\nusername = 'me'\n" +
+        std::string(secret) + "\n";
+    const auto changed = [&own](const Hop& login) {
+      SetupAnswers answers = ReadAnswers(own).value();
+      answers.smarthost = login.hop;
+      answers.smarthost_user = login.username;
+      answers.smarthost_password_file = login.password_file;
+      return node::ParseConfig(EditConfig(own, answers).value().text, "test").value().next_hops;
+    };
+    for (const Hop& other :
+         {Hop{.hop = "smtp:new.test:587", .tls = "required", .username = "me"},
+          Hop{.hop = "smtp:new.test:587", .tls = "required", .username = "me", .password_file = "/p"},
+          Hop{.hop = "smtp:new.test:587", .tls = "encrypted"}}) {
+      EXPECT_THAT(changed(other), ElementsAre(other)) << secret;
+    }
+    Hop other_port = node::ParseConfig(own, "test").value().next_hops.at(0);
+    other_port.hop = "smtp:old.test:2525";
+    EXPECT_THAT(changed(other_port), ElementsAre(other_port)) << secret;
+  }
+}
+
+TEST(EditConfig, KeepsTheLoginThatTheNewSmarthostHasAlready) {
+  const std::string own = "[[next_hop]]\nhop = 'smtp:new.test:587'\nusername = 'me'\npassword = 'secret'\n";
+  SetupAnswers answers = ReadAnswers(own).value();
+  answers.smarthost = "smtp:new.test:587";
+  EXPECT_THAT(EditConfig(own, answers).value().changes, ElementsAre(testing::StartsWith("deliver.routes = ")));
+}
+
 TEST(EditConfig, KeepsTheRetentionOfBackups) {
   const std::string own = "backup.keep_daily = 30\n";
   SetupAnswers answers = ReadAnswers(own).value();
