@@ -1,7 +1,6 @@
 #include "backup/target/folder_target.h"
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -12,13 +11,11 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <linux/magic.h>
-#include <mntent.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-#include <sys/vfs.h>
 #include <unistd.h>
 
+#include "backup/target/mounts.h"
 #include "base/check.h"
 #include "base/descriptor.h"
 #include "base/empty_folder.h"
@@ -50,15 +47,6 @@ Error FolderError(const std::string& doing, int errno_value) {
                                     "ReadWritePaths= with `systemctl edit posthorn`");
   }
   return Error(error.code() == Errc::kDenied ? Errc::kDenied : Errc::kIo, error.message());
-}
-
-// On a network file system EIO may only mean that the server is away.
-bool IsOnNetwork(int descriptor) {
-  constexpr std::array<std::uint32_t, 6> kTypes{NFS_SUPER_MAGIC,  CIFS_SUPER_MAGIC, SMB2_SUPER_MAGIC,
-                                                CEPH_SUPER_MAGIC, FUSE_SUPER_MAGIC, V9FS_MAGIC};
-  struct statfs system{};
-  return ::fstatfs(descriptor, &system) != 0 ||
-         std::ranges::count(kTypes, static_cast<std::uint32_t>(system.f_type)) > 0;
 }
 
 Result<std::vector<fs::directory_entry>> EntriesOfFolder(const std::string& path) {
@@ -198,8 +186,9 @@ class FolderTarget : public Target {
     return IsDiskDamage(errno_value) ? Error(Errc::kCorrupt, error.message()) : error;
   }
 
+  // On a network file system EIO may only mean that the server is away.
   bool IsDiskDamage(int errno_value) const {
-    return (errno_value == EIO || errno_value == EBADMSG || errno_value == EUCLEAN) && !IsOnNetwork(folder_.get());
+    return (errno_value == EIO || errno_value == EBADMSG || errno_value == EUCLEAN) && !MayBeOnNetwork(folder_.get());
   }
 
   // Returns 0 or an errno.
@@ -267,17 +256,6 @@ std::string ResolvedFolder(const std::string& path) {
   return (fs::weakly_canonical(fs::absolute(path, unknown), unknown) / "").string();
 }
 
-std::vector<std::string> MountPointsIn(const char* table) {
-  std::vector<std::string> points;
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(::setmntent(table, "re"), ::endmntent);
-  mntent entry{};
-  std::array<char, 8192> strings{};
-  while (file != nullptr && ::getmntent_r(file.get(), &entry, strings.data(), strings.size()) != nullptr) {
-    if (entry.mnt_dir[0] == '/') points.push_back((fs::path(entry.mnt_dir) / "").lexically_normal().string());
-  }
-  return points;
-}
-
 // Whether the folder has a backup of any format, or a part of one.
 bool HoldsBackup(const std::string& path) {
   const auto entries = EntriesOfFolder(path);
@@ -301,10 +279,11 @@ Result<std::unique_ptr<Target>> OpenFolderTarget(const std::string& path, Target
 
 Result<> CheckMounted(const std::string& path, const char* wanted, const char* mounted) {
   const std::string folder = ResolvedFolder(path);
-  const std::vector<std::string> present = MountPointsIn(mounted);
+  const std::vector<Mount> present = ReadMounts(mounted);
   if (present.empty()) return {};  // There is no /proc.
-  for (std::string point : MountPointsIn(wanted)) {
-    if (point == "/" || !folder.starts_with(point) || std::ranges::count(present, point) > 0) continue;
+  for (const Mount& mount : ReadMounts(wanted)) {
+    std::string point = mount.point;
+    if (point == "/" || !folder.starts_with(point) || std::ranges::count(present, point, &Mount::point) > 0) continue;
     point.pop_back();
     return Error(Errc::kIo,
                  fmt::format("{} is in {}, but is not mounted; mount it, then run this again", point, wanted));

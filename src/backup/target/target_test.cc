@@ -7,6 +7,7 @@
 #include <future>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <gmock/gmock.h>
@@ -15,6 +16,7 @@
 #include <unistd.h>
 
 #include "backup/target/folder_target.h"
+#include "backup/target/mounts.h"
 #include "backup/target/open.h"
 #include "backup/target/rclone_target.h"
 #include "backup/target/testing.h"
@@ -180,6 +182,28 @@ TEST_F(TargetFolderTest, NoticesADiskThatIsNotMounted) {
   EXPECT_FALSE(CheckMounted("/mnt/backup disk", wanted.c_str(), without.c_str()));
   EXPECT_TRUE(CheckMounted("/mnt/backup disk/posthorn", wanted.c_str(), with.c_str()));
   EXPECT_TRUE(CheckMounted("/mnt/backup disk2", wanted.c_str(), without.c_str()));
+}
+
+TEST_F(TargetFolderTest, TellsAFolderOnAnotherMachineByTheMountTablesAlone) {
+  const std::string top = fs::canonical(top_).string();
+  const auto row = [&top](const std::string& name, const std::string& type) {
+    return "source " + top + "/" + name + " " + type + " rw 0 0\n";
+  };
+  const std::string wanted = WriteFile("fstab", row("idle", "cifs"));
+  const std::string mounted =
+      WriteFile("mounts", "/dev/sda1 / ext4 rw 0 0\n" + row("nas/disk", "ext4") + row("nas", "nfs4") +
+                              row("idle", "autofs") + row("fuse", "fuse.bindfs"));
+  fs::create_directory(top + "/nas");
+  fs::create_symlink("nas/site", top + "/link");
+  fs::create_symlink("loop", top + "/loop");
+  // Reading this link would touch the mount, and lead out of it.
+  fs::create_symlink(top, top + "/nas/out");
+  const std::pair<const char*, bool> cases[] = {
+      {"nas", true},     {"nas/site/", true}, {"link/a", true},      {"idle/a", true},  {"nas/out", true},
+      {"nas2/a", false}, {"nas/../a", false}, {"nas/disk/a", false}, {"fuse/a", false}, {"loop", false}};
+  for (const auto& [name, is_elsewhere] : cases) {
+    EXPECT_EQ(IsOnAnotherMachine(top + "/" + name, wanted.c_str(), mounted.c_str()), is_elsewhere) << name;
+  }
 }
 
 }  // namespace

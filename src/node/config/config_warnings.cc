@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "backup/target/mounts.h"
 #include "mffs/format/format.h"
 #include "net/certificate_chain.h"
 #include "net/certificate_facts.h"
@@ -125,6 +126,8 @@ void WarnOfProxyNetworks(const NodeConfig& config, std::vector<Problem>* warning
 
 // A remote target is no path, and so cannot be found here.
 void WarnOfBackupBesideVolume(const NodeConfig& config, std::vector<Problem>* warnings) {
+  // A stat of a network mount that hangs would block the thread that all checks for findings share.
+  if (backup::IsOnAnotherMachine(config.backup_target) && !backup::IsOnAnotherMachine(config.VolumePath())) return;
   struct stat target{};
   struct stat volume{};
   if (config.dev || ::stat(config.backup_target.c_str(), &target) != 0 ||

@@ -1,32 +1,20 @@
 #include "node/safety/safety_machine.h"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include <linux/magic.h>
-#include <sys/vfs.h>
-
 #include "admin/control/json_values.h"
 #include "admin/operations/safety/report.h"
+#include "backup/target/mounts.h"
 #include "net/interface_addresses.h"
 #include "node/accounts/account_service.h"
 #include "node/node_parts.h"
 
 namespace node {
 namespace {
-
-// Blocks. FUSE is left out, because it also serves local disks.
-bool IsOnNetworkFileSystem(const std::string& path) {
-  constexpr std::array<std::uint32_t, 4> kNetworkTypes{NFS_SUPER_MAGIC, CIFS_SUPER_MAGIC, SMB2_SUPER_MAGIC,
-                                                       CEPH_SUPER_MAGIC};
-  struct statfs file_system{};
-  return ::statfs(path.c_str(), &file_system) == 0 &&
-         std::ranges::count(kNetworkTypes, static_cast<std::uint32_t>(file_system.f_type)) > 0;
-}
 
 MachineFacts MachineFactsIn(const boost::json::object& answer) {
   const auto is_true = [&answer](const char* name) { return answer.contains(name) && answer.at(name) == true; };
@@ -46,7 +34,7 @@ MachineFacts MachineFactsIn(const boost::json::object& answer) {
 admin::Answer ReportMachineFacts(Node::Parts* parts) {
   ASSIGN_OR_CO_RETURN(const bool mounts_backup_folder,
                       co_await parts->file_worker.Run(
-                          [target = parts->config.backup_target] { return IsOnNetworkFileSystem(target); }));
+                          [target = parts->config.backup_target] { return backup::IsOnAnotherMachine(target); }));
   const NodeConfig& config = parts->config;
   const auto addresses = PublicAddresses(config, net::InterfaceAddresses().value_or(std::vector<std::string>()));
   co_return boost::json::object{{"node", parts->accounts->command_parts()->every_node->self()},
