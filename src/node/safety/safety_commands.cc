@@ -145,7 +145,7 @@ json::array SafetyItemsJson(const std::vector<SafetyItem>& items) {
   const auto shown = [](const std::string& text) { return base::ReplaceUnprintable(text, "?"); };
   json::array rows;
   for (const SafetyItem& item : items) {
-    json::object row{{"code", item.code},
+    json::object row{{"code", NameOfSafetyCode(item.code)},
                      {"subject", shown(item.subject)},
                      {"problem", shown(item.problem)},
                      {"step", shown(item.step)},

@@ -71,21 +71,21 @@ SafetyItem ItemOfDmarcEvidence(const console::DayReports& reports) {
     const std::size_t count = evidence.failing_senders.size();
     evidence.failing_senders.resize(std::min(count, kFailingSendersNamedMax));
     return {
-        .code = "dmarc_none_senders_fail",
+        .code = SafetyCode::kDmarcNoneSendersFail,
         .problem = fmt::format("{} Mail through {}{} fails, and a stricter policy would send it to Junk.", figures,
                                fmt::join(evidence.failing_senders, ", "),
                                count > kFailingSendersNamedMax ? " and others" : ""),
         .step = "Have each of these that sends for you sign with your domain (DKIM). Then change the record to this."};
   }
   if (reports.ids.size() < kDmarcReportsMin || evidence.passed == 0) {
-    return {.code = "dmarc_none_few_reports",
+    return {.code = SafetyCode::kDmarcNoneFewReports,
             .problem = evidence.mails == 0 ? "No report tells yet who else sends for the domain."
                                            : figures + " That is too little to tell who else sends for the domain.",
             .step =
                 "If only this server sends the domain's mail, change the record to this now. Otherwise wait for the "
                 "reports, which go to the address in rua=."};
   }
-  return {.code = "dmarc_none_ready",
+  return {.code = SafetyCode::kDmarcNoneReady,
           .problem = figures + (evidence.passed < evidence.mails ? " No domain vouches for the others." : ""),
           .step = "The reports allow a stricter policy. Change the record to this."};
 }
@@ -97,7 +97,7 @@ std::optional<SafetyItem> JudgeDmarcPolicy(const DomainFacts& domain) {
   if (checked == nullptr) return std::nullopt;
   // Under a stricter policy the domain's own mail would go to Junk, whatever the reports say.
   const bool must_wait = HasFaultySpfOrDkim(domain);
-  SafetyItem item = must_wait ? SafetyItem{.code = "dmarc_none_records_first",
+  SafetyItem item = must_wait ? SafetyItem{.code = SafetyCode::kDmarcNoneRecordsFirst,
                                            .problem = "A stricter policy needs working SPF and DKIM.",
                                            .step = "Close the domain's other items first."}
                               : ItemOfDmarcEvidence(domain.reports);

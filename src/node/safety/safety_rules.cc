@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <string_view>
 #include <utility>
 
 #include <fmt/format.h>
@@ -23,7 +24,7 @@ SafetyItem ItemOfFaultyRecord(const std::string& subject, const CheckedRecord& c
   const auto& [needed, finding] = checked;
   const bool is_missing = finding.state == DnsFinding::State::kMissing;
   const bool is_dkim = needed.purpose == DnsRecord::Purpose::kDkim;
-  SafetyItem item{.code = is_missing ? "dns_record_missing" : "dns_record_wrong",
+  SafetyItem item{.code = is_missing ? SafetyCode::kDnsRecordMissing : SafetyCode::kDnsRecordWrong,
                   .subject = subject,
                   .problem = fmt::format("The {} record at {} is {}", CommonName(needed), needed.name,
                                          is_missing ? "missing." : "wrong: " + finding.found),
@@ -51,7 +52,7 @@ void JudgeCheckedRecords(const std::string& subject, const std::vector<CheckedRe
       report->open.push_back(ItemOfFaultyRecord(subject, checked));
     } else if (!finding.advice.empty()) {
       report->notes.push_back(
-          {.code = "dns_record_advice",
+          {.code = SafetyCode::kDnsRecordAdvice,
            .subject = subject,
            .problem = fmt::format("The {} record at {} is: {}", CommonName(needed), needed.name, finding.found),
            .step = "The check of the DNS says: " + finding.advice,
@@ -60,7 +61,7 @@ void JudgeCheckedRecords(const std::string& subject, const std::vector<CheckedRe
   }
   if (unanswered.empty()) return;
   report->open.push_back(
-      {.code = "dns_unanswered",
+      {.code = SafetyCode::kDnsUnanswered,
        .subject = subject,
        .problem = fmt::format("The DNS did not answer ({}), so these records were not checked: {}.", why,
                               fmt::join(unanswered, ", ")),
@@ -71,7 +72,7 @@ void JudgeCheckedRecords(const std::string& subject, const std::vector<CheckedRe
 void JudgeDomainSafety(const DomainFacts& domain, SafetyReport* report) {
   JudgeCheckedRecords(domain.name, domain.records, report);
   if (!domain.lacks_dkim_key) return;
-  report->open.push_back({.code = "no_dkim_key",
+  report->open.push_back({.code = SafetyCode::kNoDkimKey,
                           .subject = domain.name,
                           .problem = "The domain's mail leaves without a DKIM signature.",
                           .step = "Create a key. This report then shows its record.",
@@ -80,7 +81,7 @@ void JudgeDomainSafety(const DomainFacts& domain, SafetyReport* report) {
 
 SafetyItem ItemOfMissingFactor(const std::string& address, const std::string& console_url) {
   SafetyItem item{
-      .code = "no_second_factor",
+      .code = SafetyCode::kNoSecondFactor,
       .subject = address,
       .problem = "This administrator has no second factor, so a stolen password is enough to use the role.",
       .step = fmt::format("Have its user add an authenticator app or a passkey at {}#/security", console_url)};
@@ -94,7 +95,7 @@ void JudgeBackupSafety(const BackupFacts& backups, SafetyReport* report) {
   const bool has_target = backups.place != BackupFacts::Place::kNowhere;
   if (backups.place != BackupFacts::Place::kOtherMachine) {
     report->open.push_back(
-        {.code = "no_offsite_backup",
+        {.code = SafetyCode::kNoOffsiteBackup,
          .problem = has_target ? "Backups go to a disk of the server itself, and would be lost with it."
                                : "No target for backups is configured.",
          .step = "Name a TARGET on another machine: s3://BUCKET/PREFIX, sftp://USER@HOST/PATH or a folder on NFS or "
@@ -103,14 +104,14 @@ void JudgeBackupSafety(const BackupFacts& backups, SafetyReport* report) {
   }
   if (!has_target) return;
   if (!backups.has_current_backup) {
-    report->open.push_back({.code = "no_current_backup",
+    report->open.push_back({.code = SafetyCode::kNoCurrentBackup,
                             .problem = "The target has no complete backup, or the last one is too old.",
                             .step = "Take a backup.",
                             .commands = {"posthorn backup start --wait"}});
   }
   if (backups.drill_age && *backups.drill_age <= kDrillCountsFor) return;
   report->open.push_back(
-      {.code = "no_drill",
+      {.code = SafetyCode::kNoDrill,
        .problem = backups.drill_age ? fmt::format("The last drill is more than {} days old.", kDrillCountsFor.count())
                                     : "No drill shows that the backups can be restored, or the last one has failed.",
        .step = "Run a drill, which restores sample accounts and compares them.",
@@ -119,7 +120,7 @@ void JudgeBackupSafety(const BackupFacts& backups, SafetyReport* report) {
 
 void JudgeVirusScanner(const MachineFacts& machine, SafetyReport* report) {
   if (machine.has_clamav) return;
-  SafetyItem item{.code = "no_virus_scanner",
+  SafetyItem item{.code = SafetyCode::kNoVirusScanner,
                   .subject = machine.hostname,
                   .problem = "Mail is not scanned for viruses.",
                   .step = "On this machine, install ClamAV, and connect it once its daemon runs.",
@@ -130,7 +131,7 @@ void JudgeVirusScanner(const MachineFacts& machine, SafetyReport* report) {
 
 void JudgeFilterSafety(const ServerFacts& server, SafetyReport* report) {
   if (!server.is_filter_on) {
-    report->open.push_back({.code = "filter_off",
+    report->open.push_back({.code = SafetyCode::kFilterOff,
                             .problem = "The filter is off, so mail is checked for neither spam nor viruses.",
                             .step = "Remove filter.enabled = false from the configuration, and reload.",
                             .commands = {"posthorn reload"}});
@@ -138,7 +139,7 @@ void JudgeFilterSafety(const ServerFacts& server, SafetyReport* report) {
   }
   for (const MachineFacts& machine : server.machines) JudgeVirusScanner(machine, report);
   if (!server.lacks_dns_lists) return;
-  report->open.push_back({.code = "no_dns_lists",
+  report->open.push_back({.code = SafetyCode::kNoDnsLists,
                           .problem = "No DNSBL is queried, so the filter misses known spam servers and spam links.",
                           .step = "Enable the offered lists. The command shows their terms of use, and asks.",
                           .commands = {"posthorn filter dnsbl enable all"}});
@@ -147,7 +148,7 @@ void JudgeFilterSafety(const ServerFacts& server, SafetyReport* report) {
 void JudgeMachineSafety(const ServerFacts& server, SafetyReport* report) {
   for (const std::uint32_t node : server.silent_nodes) {
     report->open.push_back(
-        {.code = "node_unanswered",
+        {.code = SafetyCode::kNodeUnanswered,
          .subject = fmt::format("node {}", node),
          .problem = "The node did not answer, so its records and its virus scanner were not checked.",
          .step = "Start the node, or upgrade it if it runs an older release.",

@@ -4,17 +4,17 @@
 
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "node/dns/dns_records.h"
+#include "node/safety/safety_code.h"
 #include "node/safety/safety_facts.h"
 
 namespace node {
 
-// Its texts are for people, and may hold bytes of DNS records and of strangers' reports.
+// The texts of an item are for people, and may hold bytes of DNS records and of strangers' reports.
 struct SafetyItem {
-  std::string_view code;  // Programs rely on it, so a released one never changes.
+  SafetyCode code;
   std::string subject{};  // Empty: the whole site.
   std::string problem{};
   std::string step{};

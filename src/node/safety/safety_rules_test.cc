@@ -2,6 +2,8 @@
 
 #include <chrono>
 #include <cstddef>
+#include <fstream>
+#include <iterator>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,7 +14,7 @@
 namespace node {
 namespace {
 
-// It begins with a site at which nothing is open.
+// Each test begins with a site at which nothing is open.
 class SafetyRulesTest : public testing::Test {
  protected:
   using Codes = std::vector<std::string>;
@@ -46,7 +48,7 @@ class SafetyRulesTest : public testing::Test {
   }
   static Codes CodesOf(const std::vector<SafetyItem>& items) {
     Codes codes;
-    for (const SafetyItem& item : items) codes.emplace_back(item.code);
+    for (const SafetyItem& item : items) codes.emplace_back(NameOfSafetyCode(item.code));
     return codes;
   }
   Codes OpenCodes() const { return CodesOf(Judge().open); }
@@ -178,6 +180,20 @@ TEST_F(SafetyRulesTest, ListsMissingDnsListsAndSilentNodes) {
   server_.silent_nodes = {3};
   EXPECT_EQ(OpenCodes(), (Codes{"node_unanswered", "no_dns_lists"}));
   EXPECT_EQ(FirstItem().subject, "node 3");
+}
+
+TEST(SafetyCodes, EachIsInTheManualAndHasATitleInTheConsole) {
+  const auto text_of = [](const char* path) {
+    std::ifstream file(path);
+    return std::string(std::istreambuf_iterator<char>{file}, {});
+  };
+  const std::string manual = text_of("docs/reference/cli.md");
+  const std::string titles = text_of("web/texts/en.json");
+  for (const SafetyKind& kind : kSafetyKinds) {
+    const std::string name(kind.name);
+    EXPECT_TRUE(manual.contains("`" + name + "`")) << name;
+    EXPECT_TRUE(titles.contains("\"safety.item." + name + "\"")) << name;
+  }
 }
 
 }  // namespace
