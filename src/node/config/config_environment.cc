@@ -85,15 +85,6 @@ struct ValueAsToml {
   }
 };
 
-base::Result<std::string> TomlOf(const ConfigKey& key, std::string_view value) {
-  if (key.name == kFirstPasswordKey) {
-    if (value.ends_with('\r')) value.remove_suffix(1);
-  } else {
-    value = Unquoted(value);
-  }
-  return std::visit(ValueAsToml{&key, value}, key.member);
-}
-
 // The same for names that differ only in case, in punctuation or in a plural's S.
 std::string LettersOf(std::string_view variable) {
   std::string letters = mail::LowerAscii(variable);
@@ -131,6 +122,15 @@ std::string VariableOfKey(std::string_view key) {
   return variable;
 }
 
+base::Result<std::string> TomlOfPlainValue(const ConfigKey& key, std::string_view value) {
+  if (key.name == kFirstPasswordKey) {
+    if (value.ends_with('\r')) value.remove_suffix(1);
+  } else {
+    value = Unquoted(value);
+  }
+  return std::visit(ValueAsToml{&key, value}, key.member);
+}
+
 std::vector<std::string> ProcessEnvironment() {
   std::vector<std::string> variables;
   for (const char* const* entry = ::environ; entry != nullptr && *entry != nullptr; ++entry) {
@@ -154,7 +154,7 @@ std::vector<EnvironmentSetting> ReadEnvironment(std::span<const std::string> var
     } else if (key == ConfigKeys().end()) {
       const std::string mistake = MistakeIn(variable);
       if (!mistake.empty()) problems->Add(variable, 0, "there is no such key; " + mistake);
-    } else if (const auto toml = TomlOf(*key, value)) {
+    } else if (const auto toml = TomlOfPlainValue(*key, value)) {
       add(key->name, *toml);
     } else {
       problems->Add(variable, 0, toml.error().message());

@@ -19,6 +19,8 @@ struct EnvironmentSetting {
 };
 
 std::string VariableOfKey(std::string_view key);
+// Returns a value, written as in the key's variable, as TOML of the key's type. Errors: kInvalid.
+base::Result<std::string> TomlOfPlainValue(const ConfigKey& key, std::string_view value);
 
 // The variables of this process that begin with POSTHORN_, as "NAME=value", sorted.
 std::vector<std::string> ProcessEnvironment();

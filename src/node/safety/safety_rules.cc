@@ -14,7 +14,8 @@ namespace node {
 namespace {
 
 // The steps that change keys of the configuration.
-constexpr const char* kSetUpHttps = "posthorn setup --https yes";
+constexpr const char* kSetUpConsole = "posthorn setup --https yes --set api.enabled=true --set console.enabled=true";
+constexpr const char* kSetUpFilter = "posthorn setup --set filter.enabled=true";
 constexpr const char* kSetUpBackups = "posthorn setup --backup-target TARGET";
 constexpr const char* kSetUpClamav = "posthorn setup --clamav /run/clamav/clamd.ctl";
 
@@ -60,13 +61,14 @@ void JudgeCheckedRecords(const std::string& subject, const std::vector<CheckedRe
     }
   }
   if (unanswered.empty()) return;
-  report->open.push_back(
-      {.code = SafetyCode::kDnsUnanswered,
-       .subject = subject,
-       .problem = fmt::format("The DNS did not answer ({}), so these records were not checked: {}.", why,
-                              fmt::join(unanswered, ", ")),
-       .step = "Check the domain's name servers, and the resolvers in dns.servers or /etc/resolv.conf.",
-       .commands = {"posthorn dns --check"}});
+  report->open.push_back({.code = SafetyCode::kDnsUnanswered,
+                          .subject = subject,
+                          .problem = fmt::format("The DNS did not answer ({}), so these records were not checked: {}.",
+                                                 why, fmt::join(unanswered, ", ")),
+                          .step =
+                              "Check the domain's name servers, and the resolvers in dns.servers or /etc/resolv.conf. "
+                              "`posthorn setup --set dns.servers=ADDRESS` names another resolver.",
+                          .commands = {"posthorn dns --check"}});
 }
 
 void JudgeDomainSafety(const DomainFacts& domain, SafetyReport* report) {
@@ -86,8 +88,8 @@ SafetyItem ItemOfMissingFactor(const std::string& address, const std::string& co
       .problem = "This administrator has no second factor, so a stolen password is enough to use the role.",
       .step = fmt::format("Have its user add an authenticator app or a passkey at {}#/security", console_url)};
   if (!console_url.empty()) return item;
-  item.step = "A second factor is added in the web console, which needs HTTPS and console.enabled.";
-  item.commands = {kSetUpHttps};
+  item.step = "A second factor is added in the web console, which needs HTTPS and the API. Turn all three on.";
+  item.commands = {kSetUpConsole};
   return item;
 }
 
@@ -133,8 +135,8 @@ void JudgeFilterSafety(const ServerFacts& server, SafetyReport* report) {
   if (!server.is_filter_on) {
     report->open.push_back({.code = SafetyCode::kFilterOff,
                             .problem = "The filter is off, so mail is checked for neither spam nor viruses.",
-                            .step = "Remove filter.enabled = false from the configuration, and reload.",
-                            .commands = {"posthorn reload"}});
+                            .step = "Turn the filter on.",
+                            .commands = {kSetUpFilter}});
     return;
   }
   for (const MachineFacts& machine : server.machines) JudgeVirusScanner(machine, report);

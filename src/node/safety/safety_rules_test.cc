@@ -173,6 +173,7 @@ TEST_F(SafetyRulesTest, WantsAVirusScannerAtEachMachine) {
 TEST_F(SafetyRulesTest, DoesNotCountTheScannerOfAFilterThatIsOff) {
   server_.is_filter_on = false;
   EXPECT_EQ(OpenCodes(), Codes{"filter_off"});
+  EXPECT_THAT(FirstItem().commands, testing::ElementsAre("posthorn setup --set filter.enabled=true"));
 }
 
 TEST_F(SafetyRulesTest, ListsMissingDnsListsAndSilentNodes) {

@@ -75,6 +75,7 @@ class StepsTest(ReportCase):
     def test_the_printed_steps_empty_the_report(self) -> None:
         sftp, clamd = self.enterContext(SftpServer()), self.enterContext(Clamd())
         self.start_site()
+        self.posthorn("setup", "--set", "filter.enabled=false")
         own_words = {"TARGET": [sftp.target("site"), *(option.replace("--", "--backup-", 1) for option in sftp.options())],
                      "/run/clamav/clamd.ctl": [clamd.address], "all": ["all", "--yes"]}
         seen = set()
@@ -89,7 +90,7 @@ class StepsTest(ReportCase):
         wait_until(is_empty, "an empty report", 90)
         # The new schedule's own drill may pass before the second report, so FactsTest checks no_drill.
         self.assertLessEqual({"dns_record_missing", "no_dkim_key", "no_second_factor", "no_offsite_backup", "no_virus_scanner",
-                              "no_dns_lists", "dmarc_none_few_reports"}, seen)
+                              "filter_off", "no_dns_lists", "dmarc_none_few_reports"}, seen)
         self.assertEqual(self.posthorn("safety"), "Nothing is open.\n")
 
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "app/cli/setup/config.h"
 #include "app/cli/setup/questions.h"
@@ -26,6 +27,7 @@ struct SetupOptions {
   std::string acme_directory;  // Only after the operator has agreed to that CA's terms.
   BackupAnswers backup;
   std::string default_backup_key_file;
+  std::vector<std::string> assignments;  // "KEY=VALUE".
   friend bool operator==(const SetupOptions&, const SetupOptions&) = default;
 };
 

@@ -11,9 +11,12 @@
 #include <fmt/ranges.h>
 
 #include "app/cli/setup/dns_lists.h"
+#include "app/cli/text.h"
 #include "mail/address/address_domain.h"
 #include "node/addresses/routes.h"
 #include "node/config/config_editor.h"
+#include "node/config/config_environment.h"
+#include "node/config/config_hint.h"
 #include "node/config/config_text.h"
 #include "node/config/next_hop_keys.h"
 #include "node/config/reloader.h"
@@ -203,6 +206,20 @@ Result<> WriteSmarthostLogin(const NodeConfig& config, const SetupAnswers& befor
       editor);
 }
 
+Result<> WriteAssignedKey(const std::string& assignment, ConfigEditor* editor) {
+  const std::size_t equals = assignment.find('=');
+  if (equals == std::string::npos) return base::Error(base::Errc::kInvalid, "write it as KEY=VALUE");
+  const std::string name = assignment.substr(0, equals);
+  const std::vector<node::ConfigKey>& keys = node::ConfigKeys();
+  const auto key = std::ranges::find(keys, std::string_view(name), &node::ConfigKey::name);
+  if (key == keys.end()) return base::Error(base::Errc::kInvalid, "there is no such key; " + node::HintAtKey(name));
+  ASSIGN_OR_RETURN(const std::string value, node::TomlOfPlainValue(*key, assignment.substr(equals + 1)));
+  if (!std::holds_alternative<std::vector<std::string> NodeConfig::*>(key->member)) return editor->Set(name, value);
+  // SetList() keeps the comments of the items that stay.
+  ASSIGN_OR_RETURN(const ConfigEditor list, ConfigEditor::Open("items = " + value));
+  return editor->SetList(name, list.StringsOf("items"));
+}
+
 }  // namespace
 
 Result<SetupAnswers> ReadAnswers(std::string_view text) {
@@ -250,6 +267,18 @@ Result<EditedConfig> EditConfig(std::string_view text, const SetupAnswers& answe
     RETURN_IF_ERROR(editor.SetList(kHttpsKey, {}, SetupCommentOn(kHttpsKey)));
   if (editor.changes().empty()) return EditedConfig{.text = std::string(text), .changes = {}};
   return EditedConfig{.text = editor.text(), .changes = editor.changes()};
+}
+
+Result<EditedConfig> WithKeysSet(EditedConfig edited, const std::vector<std::string>& assignments) {
+  if (assignments.empty()) return edited;
+  ASSIGN_OR_RETURN(ConfigEditor editor, ConfigEditor::Open(edited.text));
+  for (const std::string& assignment : assignments) {
+    Result<> written = WriteAssignedKey(assignment, &editor);
+    if (!written) return std::move(written).error().In("set " + Printable(assignment.substr(0, assignment.find('='))));
+  }
+  edited.text = editor.text();
+  edited.changes.insert(edited.changes.end(), editor.changes().begin(), editor.changes().end());
+  return edited;
 }
 
 bool IsSameSmarthost(std::string_view one, std::string_view other) {

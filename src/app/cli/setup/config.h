@@ -50,6 +50,9 @@ struct EditedConfig {
 // Changes only the keys of those answers that differ from ReadAnswers(text). Errors: kInvalid.
 base::Result<EditedConfig> EditConfig(std::string_view text, const SetupAnswers& answers);
 
+// Also makes these changes, each "KEY=VALUE" with a value as in an environment variable. Errors: kInvalid.
+base::Result<EditedConfig> WithKeysSet(EditedConfig edited, const std::vector<std::string>& assignments);
+
 // Returns whether two next hops name the same host, on whatever ports.
 bool IsSameSmarthost(std::string_view one, std::string_view other);
 

@@ -205,5 +205,17 @@ TEST(EditConfig, KeepsTheRetentionOfBackups) {
   EXPECT_THAT(EditConfig(own, answers).value().changes, ElementsAre("backup.target = \"/mnt/backup\""));
 }
 
+TEST(WithKeysSet, WritesEachValueInTheTypeOfItsKeyAndKeepsTheComments) {
+  const EditedConfig own{.text = "[filter]\nenabled = false # Ours.\n[dns]\nservers = [\n  '::1', # Local.\n]\n"};
+  const EditedConfig edited = WithKeysSet(own, {"filter.enabled=yes", "dns.servers=::1,192.0.2.9"}).value();
+  EXPECT_EQ(edited.text,
+            "[filter]\nenabled = true # Ours.\n[dns]\nservers = [\n  '::1', # Local.\n  \"192.0.2.9\",\n]\n");
+  EXPECT_THAT(edited.changes, ElementsAre("filter.enabled = true", testing::StartsWith("dns.servers = [")));
+  for (const char* const wrong :
+       {"filter.enabled", "filter.enable=true", "filter.enabled=perhaps", "dns.servers=['a]"}) {
+    EXPECT_FALSE(WithKeysSet(own, {wrong}).has_value()) << wrong;
+  }
+}
+
 }  // namespace
 }  // namespace app

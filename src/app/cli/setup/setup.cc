@@ -124,6 +124,7 @@ SetupSubcommand::SetupSubcommand(CLI::App* root, Invocation* invocation) : invoc
       "  posthorn setup --certbot\n"
       "  posthorn setup --backup-target /mnt/backup/posthorn\n"
       "  posthorn setup --clamav /run/clamav/clamd.ctl --time-zone Europe/Berlin\n"
+      "  posthorn setup --set filter.enabled=true\n"
       "After an interruption, run it again to resume. To change an answer, give its option: the other keys and the "
       "comments of the configuration stay.\n"
       "Exit code 75: the configuration is written; start the node and run this again to create the account.");
@@ -163,6 +164,9 @@ void SetupSubcommand::AddOptions(CLI::App* command) {
   text("--suggest-colleagues", &given_.suggest_colleagues,
        "Whether the users of a domain see each other's names and free/busy times: yes or no", "WORD");
   AddBackupSetupOptions(command, &given_.backup);
+  command->add_option("--set", given_.assignments, "Set any other key of the configuration; it can be repeated")
+      ->type_name("KEY=VALUE")
+      ->allow_extra_args(false);
   command->add_flag("--password-stdin", password_stdin_,
                     "Read the account's password from the first line of standard input, and ask nothing");
   command->add_flag("--no-start", starts_not_, "Write the configuration only");
@@ -192,7 +196,8 @@ Result<> SetupSubcommand::SetUp() {
   }
   RETURN_IF_ERROR(CheckMayWrite(path));
   ASSIGN_OR_RETURN(const Before before, LookAtConfig());
-  ASSIGN_OR_RETURN(const EditedConfig edited, Compose(before));
+  ASSIGN_OR_RETURN(EditedConfig answered, Compose(before));
+  ASSIGN_OR_RETURN(const EditedConfig edited, WithKeysSet(std::move(answered), given_.assignments));
   const bool is_running = IsRunning();
   const bool will_run = !starts_not_ && (UsesSystemd() || is_running);
   bool adds_account = names_account_ && will_run && !HasAccount();
