@@ -28,6 +28,8 @@ class BuiltInPolicyTest(unittest.TestCase):
         manual = pathlib.Path(ROOT, "docs/reference/configuration.md").read_text()
         policy = self.site.call("policy.show")["effective"]
         self.assertEqual(policy["from_check"], "on")
+        self.assertIn("| `submission.check_sender` | true or false | `true` |", manual)
+        self.assertIn("| `submission.check_sender` | `policy set --from-check` | on |", manual)
         self.assertIn(f"`--recipients-per-hour` | {policy['mails_per_hour']} and {policy['recipients_per_hour']} |", manual)
         for name in ("mails_per_hour", "recipients_per_hour"):
             self.assertIn(f"| `submission.{name}` | number | `{policy[name]}` |", manual)
@@ -57,6 +59,13 @@ class FreeSendersTest(unittest.TestCase):
         with DefaultSite({"submission.check_sender": False}, setup=False) as site:
             site.submit(message("A form", author="visitor@far.test"), to=BOB)
             self.assertEqual(site.folder_of("A form", BOB), "INBOX")
+
+    def test_check_from_is_a_lock_that_only_an_exception_opens(self) -> None:
+        with DefaultSite({"submission.check_sender": False, "submission.check_from": True}, setup=False) as site:
+            self.assertIn("cannot be looser", site.run("policy", "set", "--from-check", "off", check=False).stderr)
+            self.assertEqual(site.call("policy.show")["effective"]["from_check"], "on")
+            site.run("policy", "set", "--from-check", "off", "--exception")
+            self.assertEqual(site.call("policy.show")["effective"]["from_check"], "off")
 
 
 if __name__ == "__main__":

@@ -104,7 +104,9 @@ std::vector<ConfigKey> SubmissionKeys() {
        "addresses granted in `submission.sender_login_files` (Postfix: `reject_sender_login_mismatch`).",
        kReload},
       {"submission.check_from", &C::submission_check_from,
-       "Makes the policy `from-check` mandatory. Otherwise its default follows `submission.check_sender`.", kReload},
+       "Locks the policy `from-check` at `on`. `false` does not turn that check off: it is on by default, unless "
+       "`submission.check_sender` is `false`.",
+       kReload},
       {"submission.sender_login_files", &C::sender_login_files,
        "Files that map an address or `@domain` to further accounts that may send as it: `news@example.org  alice, bob` "
        "(Postfix: `smtpd_sender_login_maps`).",
