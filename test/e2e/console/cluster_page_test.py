@@ -49,6 +49,22 @@ class ClusterPageTest(ConsoleCase):
         self.assertNotIn("Preferred", self.browser.text(south))
         self.judge_sizes("cluster-two-sites")
 
+    def test_a_finding_is_shown_with_its_nodes_meaning_and_remedy(self) -> None:
+        self.open_cluster("", "", "")
+        self.dns.add("invalid.multi.uribl.com", "A", "127.0.0.1")  # That is how the list refuses queries.
+        self.posthorn("filter", "dnsbl", "enable", "uribl", "--yes")
+        row = ".records > li:has(code:text-is('dns_list_failing'))"
+        for page in ("Cluster", "Overview"):
+            self.go(page)
+            for text in ("Node 1", "Node 2", "Node 3", "Warning", "Since ", "filter.dns_domain_lists", "multi.uribl.com",
+                         "A DNSBL fails its health check", "What to do: Use your own resolver"):
+                self.see(text, row)
+            self.assertNotIn("`", self.browser.text(row))
+        self.judge_sizes("overview-findings")
+        self.posthorn("filter", "dnsbl", "disable", "uribl")
+        self.go("Cluster")
+        self.see_no_more("dns_list_failing")
+
     def test_maintenance_begins_and_ends_and_a_refusal_can_be_overridden(self):
         self.open_cluster("", "", "")
         first, second = self.without(self.nodes, self.node)

@@ -1,5 +1,5 @@
 import { api } from "../core/api";
-import type { Cluster, ClusterNode } from "../core/api_types";
+import type { Cluster, ClusterNode, SiteFinding } from "../core/api_types";
 import { formatBytes, formatDuration, formatNumber, formatShare, formatTime } from "../core/format";
 import { useGet, useRefreshEvery } from "../core/loading";
 import { t, word } from "../core/texts";
@@ -10,6 +10,7 @@ import { Loaded } from "../ui/states";
 import { Table } from "../ui/table";
 import { CheckCard } from "./cluster_check";
 import { nameOf, NodeActions, StateBadge } from "./cluster_node";
+import { FindingsCard } from "./findings";
 import { HEALTH_TONES } from "./overview";
 
 async function addNode(): Promise<void> {
@@ -31,7 +32,7 @@ function NodeState({ node, isCoordinator }: { node: ClusterNode; isCoordinator: 
   return <Lines first={<StateBadge node={node} />} second={[until, ...notes].filter(Boolean).join(" · ")} />;
 }
 
-function Nodes({ cluster }: { cluster: Cluster }) {
+function Nodes({ cluster, findings }: { cluster: Cluster; findings: SiteFinding[] }) {
   const nodes = cluster.nodes.filter((node) => node.state !== "removed");
   const ratio = (some: number, all: number) => `${formatNumber(some)} / ${formatNumber(all)}`;
   const { all = 0, safe = 0, leaderless = 0 } = cluster.partitions ?? {};
@@ -39,15 +40,9 @@ function Nodes({ cluster }: { cluster: Cluster }) {
     <>
       <section class={`card health ${HEALTH_TONES[cluster.health] ?? ""}`}>
         <h2>{word("health", cluster.health)}</h2>
-        <div lang="en">
-          <p>{cluster.summary}</p>
-          <ul>
-            {cluster.warnings.map((text) => (
-              <li key={text}>{text}</li>
-            ))}
-          </ul>
-        </div>
+        <p lang="en">{cluster.summary}</p>
       </section>
+      <FindingsCard findings={findings} />
       <Figures
         figures={[
           [t("cluster.reachable"), ratio(nodes.filter((node) => node.is_linked).length, nodes.length)],
@@ -112,7 +107,9 @@ export function ClusterPage() {
   );
   return (
     <Page title={t("page.cluster")}>
-      <Loaded from={useGet("/status")}>{({ cluster }) => (cluster ? <Nodes cluster={cluster} /> : alone)}</Loaded>
+      <Loaded from={useGet("/status")}>
+        {({ cluster, findings }) => (cluster ? <Nodes cluster={cluster} findings={findings} /> : alone)}
+      </Loaded>
     </Page>
   );
 }

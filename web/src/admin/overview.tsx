@@ -1,6 +1,6 @@
 // The first page: whether all is well, what to do if not, and the last day.
 import { api, path } from "../core/api";
-import type { Quarter } from "../core/api_types";
+import type { Quarter, Status } from "../core/api_types";
 import { formatDuration, formatNumber, formatShare } from "../core/format";
 import { useGet, useLoading, useRefreshEvery } from "../core/loading";
 import { hasRole, myAddress, session } from "../core/session";
@@ -11,11 +11,11 @@ import { Loaded } from "../ui/states";
 import { isOn } from "../user/second_factor";
 import { judgeBackups } from "./backups";
 import { needsAction } from "./domain_dns";
+import { FindingsCard } from "./findings";
 
 interface Task {
   text: string;
   link?: string;
-  isEnglish?: boolean;
 }
 
 const DOMAINS_CHECKED_MAX = 5;
@@ -57,19 +57,15 @@ function tasksOfLevels({ queue_age_seconds = 0, volume_permille = 0 }: Partial<Q
   return tasks;
 }
 
-function Health({ health, now }: { health: string; now: Partial<Quarter> }) {
+function Health({ health, now, status }: { health: string; now: Partial<Quarter>; status?: Status }) {
   const isAdmin = hasRole("admin");
-  const status = useGet(isAdmin ? "/status" : undefined).data;
   const dns = useLoading("dns", checkDomainsNowAndThen).data;
   const factor = useGet("/accounts/{address}/second-factor", { address: myAddress() }).data;
   const backupState = useGet(isAdmin ? "/backups" : undefined).data;
   const backups = backupState && judgeBackups(backupState);
   const lacksBackup = backups?.isRecent === false;
-  const notes = (status?.notes ?? []).filter(({ key }) => key !== "backup");
-  const warnings = (status?.warnings ?? []).filter(({ key }) => key !== "backup" || !backups);
-  const tasks = [
+  const tasks: Task[] = [
     ...(backups?.isWell === false ? [{ text: backups.text, link: "#/backups" }] : []),
-    ...warnings.map(({ key, warning }): Task => ({ text: `${key}: ${warning}`, isEnglish: true })),
     ...(isAdmin ? tasksOfLevels(now) : []),
     ...(dns ?? []),
   ];
@@ -84,10 +80,8 @@ function Health({ health, now }: { health: string; now: Partial<Quarter> }) {
         !status.summary.endsWith("see the warnings.") && <p lang="en">{status.summary}</p>}
       {tasks.length > 0 && (
         <ul>
-          {tasks.map(({ text, link, isEnglish }) => (
-            <li key={text} lang={isEnglish ? "en" : undefined}>
-              {link ? <a href={link}>{text}</a> : text}
-            </li>
+          {tasks.map(({ text, link }) => (
+            <li key={text}>{link ? <a href={link}>{text}</a> : text}</li>
           ))}
         </ul>
       )}
@@ -96,9 +90,6 @@ function Health({ health, now }: { health: string; now: Partial<Quarter> }) {
           <a href="#/backups">{backups.text}</a>
         </p>
       )}
-      {notes.map(({ key, note }) => (
-        <p key={note} class="muted" lang="en">{`${key}: ${note}`}</p>
-      ))}
       {!dns && (
         <p class="muted loading" role="status">
           {t("overview.checking")}
@@ -168,6 +159,7 @@ function Plots({ quarters, now }: { quarters: Quarter[]; now: Partial<Quarter> }
 export function OverviewPage() {
   useRefreshEvery(60);
   const day = useGet("/statistics/day");
+  const status = useGet(hasRole("admin") ? "/status" : undefined).data;
   const domains = session.value.me?.domains.join(", ");
   return (
     <Page title={t("page.overview")} text={domains ? t("overview.of_domains", { domains }) : t("overview.of_site")}>
@@ -176,7 +168,8 @@ export function OverviewPage() {
           const now = quarters[quarters.length - 1] ?? {};
           return (
             <>
-              <Health health={health} now={now} />
+              <Health health={health} now={now} status={status} />
+              <FindingsCard findings={status?.findings ?? []} />
               <Plots quarters={quarters} now={now} />
             </>
           );
