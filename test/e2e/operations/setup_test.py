@@ -4,7 +4,6 @@ The node has the ports and folders of a real one, so it runs in a network of its
 of its own, as a user without rights. The DNS is that of the tests, and port 25 of others a socket on loopback.
 """
 
-import contextlib
 import json
 import os
 import pathlib
@@ -12,16 +11,15 @@ import pty
 import shutil
 import signal
 import socket
-import socketserver
 import subprocess
 import sys
 import tempfile
-import threading
 import tomllib
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.dns_server import DnsServer
+from fixtures.filter_servers import pinged_clamd
 from fixtures.posthorn_node import POSTHORN, ROOT, free_port, wait_until
 from fixtures.run_tests import run_tests
 
@@ -74,14 +72,6 @@ def run(config, *arguments, stdin="", check=True):
     if check and done.returncode != 0:
         raise AssertionError(f"{arguments}: {done.returncode}\n{done.stdout}{done.stderr}")
     return done
-
-
-class Pong(socketserver.BaseRequestHandler):
-    """Answers as ClamAV's daemon answers a ping."""
-
-    def handle(self) -> None:
-        self.request.recv(100)
-        self.request.sendall(b"PONG\0")
 
 
 class Folder(unittest.TestCase):
@@ -177,11 +167,7 @@ class SetupTest(Folder):
         return self.inside(POSTHORN, "--config", self.config, "setup", *options)
 
     def start_clamd(self) -> None:
-        with contextlib.chdir(os.path.join(self.folder, "run/clamav")):  # The whole path may be too long for a socket.
-            server = self.enterContext(socketserver.UnixStreamServer("clamd.ctl", Pong))
-            os.chmod("clamd.ctl", 0o666)
-        threading.Thread(target=server.serve_forever, args=(0.05,)).start()
-        self.addCleanup(server.shutdown)
+        self.enterContext(pinged_clamd(os.path.join(self.folder, "run/clamav")))
 
     def test_from_nothing_to_mail_in_and_out(self):
         first = self.set_up(stdin="not a name\n\n256MiB\n\n\n")

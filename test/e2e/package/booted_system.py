@@ -65,9 +65,9 @@ class BootedSystem:
         """For who runs it himself, at a terminal."""
         return ["nsenter", "--target", str(self.process_1()), *NAMESPACES, "--net", "env", f"PATH={ENVIRONMENT['PATH']}", *command]
 
-    def install(self, package):
-        """With this machine's network, for what the package depends on."""
-        return self._enter(NAMESPACES, ["apt-get", "-qq", "install", "-y", "--no-install-recommends", package], {})
+    def install(self, *packages):
+        """With this machine's network, for what the packages depend on."""
+        return self._enter(NAMESPACES, ["apt-get", "-qq", "install", "-y", "--no-install-recommends", *packages], {})
 
     def process_1(self):
         """Its systemd, by the number that it has outside."""

@@ -18,8 +18,9 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from package import booted_system
 from package.booted_system import BootedSystem
 from package.debian_system import CONFIG, SYSTEM, inside, make_package, make_system, posthorn_user, run, why_not
+from fixtures.filter_servers import pinged_clamd
 from fixtures.outside_world import MACHINE, WORLD, OutsideWorld
-from fixtures.posthorn_node import wait_until
+from fixtures.posthorn_node import ROOT, wait_until
 from fixtures.run_tests import run_tests
 from fixtures.terminal import Terminal
 
@@ -41,6 +42,27 @@ client = imaplib.IMAP4_SSL("{MACHINE}", 993, ssl_context=ssl._create_unverified_
 client.login("alice@example.test", "seven green kettles")
 if int(client.select("INBOX")[1][0]):
     print(client.fetch("1:*", "(UID BODY[HEADER.FIELDS (SUBJECT)])")[1])"""
+
+WEBMAIL = f"""import ssl, urllib.request
+print(urllib.request.urlopen("https://{MACHINE}/mail/", context=ssl._create_unverified_context()).status)"""
+# The requests of the console's page "Security", with the code of an authenticator app (RFC 6238).
+ADD_SECOND_FACTOR = f"""import base64, hmac, json, ssl, time, urllib.request
+def call(method, path, token="", **arguments):
+    headers = {{"Content-Type": "application/json"}} | ({{"Authorization": "Bearer " + token}} if token else {{}})
+    request = urllib.request.Request("https://{MACHINE}/api/v1" + path, json.dumps(arguments).encode(), headers, method=method)
+    return json.load(urllib.request.urlopen(request, context=ssl._create_unverified_context()))
+token = call("POST", "/login", address="alice@example.test", password="seven green kettles")["token"]
+path = "/accounts/alice@example.test/second-factor/totp"
+secret = call("POST", path, token, current_password="seven green kettles")["secret"]
+digest = hmac.digest(base64.b32decode(secret + "=" * (-len(secret) % 8), True), (int(time.time()) // 30).to_bytes(8, "big"), "sha1")
+number = int.from_bytes(digest[digest[-1] & 15:][:4], "big") & 0x7fffffff
+call("PUT", path, token, code="%06d" % (number % 1000000))"""
+
+
+def commands_of_guide(page, heading):
+    """Returns the lines of each block of code in that section, for the domain of the tests."""
+    section = pathlib.Path(ROOT, "docs/guide", page).read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    return [block.replace("example.org", "example.test").splitlines() for block in re.findall(r"```\w*\n(.*?)```", section, re.DOTALL)]
 
 
 def pretend_systemd():
@@ -164,35 +186,86 @@ class DebTest(unittest.TestCase):
 
 @unittest.skipIf(booted_system.why_not(), booted_system.why_not())
 class FirstMinutesTest(unittest.TestCase):
-    def test_from_the_package_to_mail_in_and_out(self):
+    """Only apt, while it installs, has this machine's network. All else reaches nothing but the imitated world."""
+
+    def setUp(self):
         make_system()
         self.addCleanup(shutil.rmtree, SYSTEM)
         inside("apt-get", "-qq", "install", "-y", "--no-install-recommends", "systemd")
-        package = make_package("0.1.0")
-        with BootedSystem() as self.machine, OutsideWorld() as self.world:
-            self.world.connect(self.machine.process_1())
-            began = time.monotonic()
-            self.assertIn("Next: posthorn setup you@your-domain", self.machine.install(package).stdout)
-            self.machine.run("tee", "/etc/resolv.conf", stdin=f"nameserver {WORLD}\n")
-            self.answer_questions()
-            self.serve_dns_records()
-            self.exchange_mail()
-            print(f"from the package to mail in and out: {time.monotonic() - began:.0f} s")
-            status = self.machine.run("posthorn", "status").stdout
-            self.assertIn("domains   example.test; 1 account; self-signed certificate", status)
-            self.assertEqual([line.split(": ")[1] for line in status.splitlines() if line.startswith("warning: ")], ["backup"])
-            self.restore_a_backup()
+        self.package = make_package("0.1.0")
+        self.machine = self.enterContext(BootedSystem())
+        self.world = self.enterContext(OutsideWorld())
+        self.world.connect(self.machine.process_1())
 
-    def answer_questions(self):
-        """At a terminal, as a newcomer does. With HTTPS, the check of the DNS would need a trusted certificate for MTA-STS."""
-        command = self.machine.command("posthorn", "setup", "alice@example.test", "--https", "no")
+    def test_from_the_package_to_mail_in_and_out(self):
+        began = time.monotonic()
+        self.install_and_set_up((r"Target for backups \[none\]: ?$", "/srv/scheduled backups"), (r"Time of the daily backup.*: ?$", ""),
+                                (r"Have you saved the key\? \[no\]: ?$", "yes"))
+        self.serve_dns_records()
+        self.exchange_mail()
+        print(f"from the package to mail in and out: {time.monotonic() - began:.0f} s")
+        self.assertEqual(self.world.run(WEBMAIL), "200\n")
+        status = self.machine.run("posthorn", "status").stdout
+        self.assertIn("domains   example.test; 1 account; self-signed certificate", status)
+        self.assertEqual([line.split(": ")[1] for line in status.splitlines() if line.startswith("warning: ")], ["backup"])
+        self.restore_a_backup()
+
+    def test_the_guide_and_the_printed_steps_empty_the_report_on_safety(self):
+        self.imitate_other_servers()
+        self.install_and_set_up((r"Target for backups \[none\]: ?$", ""))
+
+        def is_empty():
+            items = json.loads(self.machine.run("posthorn", "safety", "--json", check=False).stdout)["open"]
+            print("open:", *(item["code"] for item in items))
+            for item in items:
+                self.take_step(item)
+            return not items
+
+        wait_until(is_empty, "an empty report", 180)
+        self.assertEqual(self.machine.run("posthorn", "safety").stdout, "Nothing is open.\n")
+
+    def imitate_other_servers(self):
+        """The machine's own sshd stands in for backup.example.test. ClamAV would fetch signatures, so only its ping is answered."""
+        self.machine.run("mkdir", "-p", "/etc/ssh/sshd_config.d", "/run/clamav")
+        self.machine.run("tee", "/etc/ssh/sshd_config.d/test.conf", stdin="UsePAM no\n")
+        self.machine.install("openssh-server", "openssh-client", "rclone")
+        self.machine.run("useradd", "--create-home", "--password", "*", "mailbackup")
+        self.world.add_record("backup.example.test", "A", MACHINE)
+        self.enterContext(pinged_clamd(f"/proc/{self.machine.process_1()}/root/run/clamav"))
+
+    def take_step(self, item):
+        commands = item["commands"]
+        if record := item.get("record"):
+            if record["name"].startswith("_dmarc."):
+                self.world.remove_records(record["name"])
+            self.world.add_record(record["name"], record["type"], record["value"])
+        elif item["code"] == "no_second_factor":
+            self.world.run(ADD_SECOND_FACTOR)
+        elif item["code"] == "no_offsite_backup":
+            preparation, commands = commands_of_guide("backup.md", "Back up to another machine")
+            self.type_in(preparation)
+            self.machine.run("install", "-D", "-m", "644", "/etc/posthorn/sftp-key.pub", "/home/mailbackup/.ssh/authorized_keys")
+        elif item["code"] == "no_dns_lists":
+            commands = [commands[0] + " --yes"]
+        self.type_in(commands)
+
+    def type_in(self, commands):
+        for command in commands:
+            if not command.startswith("apt install "):  # imitate_other_servers() has done that.
+                done = self.machine.run("sh", "-c", command, stdin="", check=False)
+                # The schedule begins with a backup and a drill of its own.
+                self.assertTrue(done.returncode == 0 or "is running" in done.stderr, f"{command}: {done.stdout}{done.stderr}")
+
+    def install_and_set_up(self, *backup_answers):
+        """Runs the guide's command at a terminal, as a newcomer does."""
+        self.assertIn("Next: posthorn setup you@your-domain", self.machine.install(self.package).stdout)
+        self.machine.run("tee", "/etc/resolv.conf", stdin=f"nameserver {WORLD}\n")
+        command = self.machine.command(*commands_of_guide("install.md", "Install the package")[0][-1].split())
         with tempfile.TemporaryDirectory() as home, Terminal(command, home) as terminal:
             for question, answer in ((r"Host name .* \[mx\.example\.test\]: ?$", ""), (r"Disk space .* \[.*iB\]: ?$", "512MiB"), (r"Certificate.* \[none\]: ?$", ""),
                                      (r"Smarthost.* \[none\]: ?$", ""), (r"DNSBLs whose.* \[none\]: ?$", ""),
                                      (r"of ClamAV \[none\]: ?$", ""), (r"Time zone of the site \[.*\]: ?$", ""),
-                                     (r"free/busy times\? \[yes\]: ?$", ""),
-                                     (r"Target for backups \[none\]: ?$", "/srv/scheduled backups"), (r"Time of the daily backup.*: ?$", ""),
-                                     (r"Have you saved the key\? \[no\]: ?$", "yes"),
+                                     (r"free/busy times\? \[yes\]: ?$", ""), *backup_answers,
                                      (r"^Password for alice@example\.test: ?$", "seven green kettles"), (r"^Repeat the password: ?$", "seven green kettles")):
                 terminal.wait_for(question)
                 terminal.press(answer, "Enter")
@@ -204,7 +277,8 @@ class FirstMinutesTest(unittest.TestCase):
             record = json.loads(line)
             self.world.add_record(record["name"], record["type"], record["value"])
         checked = self.machine.run("posthorn", "dns", "--check", "--mail-server", "mx.far.test").stdout
-        self.assertEqual(set(re.findall(r"^\w+", checked, re.MULTILINE)), {"ok"}, checked)
+        # The policy is served with the self-signed certificate, so it cannot be fetched.
+        self.assertEqual(set(re.findall(r"^unknown +MTA-STS|^\w+", checked, re.MULTILINE)), {"ok", "unknown  MTA-STS"}, checked)
 
     def exchange_mail(self):
         self.world.run(SEND_IN)
