@@ -52,6 +52,7 @@ posthorn_e2e(kill storage/crash_test.py QUICK)
 posthorn_e2e(golden storage/golden_test.py QUICK)
 posthorn_e2e(webmail_writing webmail/writing_test.py QUICK)
 posthorn_e2e(run_cluster cluster/run_cluster_test.py QUICK OWN_NETWORK)
+posthorn_e2e(life_year life/year_test.py MODULES service retention node/backup node/accounts deliver/signing deliver/quarantine lists)
 posthorn_e2e(life_sample life/life_test.py QUICK OWN_NETWORK ARGUMENTS --tour --seed 1 --nodes 1 --shrink-seconds 0)
 # These open the volumes and run the scripts of released versions.
 posthorn_test(released_check ${released}/in_own_network.sh ${released}/check.sh $<TARGET_FILE:posthorn>)

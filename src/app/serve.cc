@@ -13,6 +13,7 @@
 #include "app/cli/node/config.h"
 #include "app/commands.h"
 #include "app/privileges.h"
+#include "app/program_clock.h"
 #include "app/sendmail/spool_folder.h"
 #include "app/sendmail/spool_pickup.h"
 #include "app/service_notifier.h"
@@ -59,7 +60,7 @@ void AddSignal(Signals* signals, int signal) {
 struct ServeRun {
   std::string config_path;
   async::Shard* shard;
-  const base::Clock* clock;
+  const ProgramClock* clock;
   ServiceNotifier notifier{ServiceNotifier::FromEnvironment()};
   node::Node* node = nullptr;  // Once it serves.
   Signals* signals = nullptr;  // While it runs.
@@ -188,6 +189,7 @@ async::Task<void> RunNode(ServeRun* run, node::NodeConfig config, std::optional<
   AddSignal(&signals, SIGHUP);
   async::TaskGroup signs_of_life(run->shard->executor(), "watchdog");
   node::NodeWorld world{.shard = run->shard, .clock = run->clock, .device = nullptr};
+  if (run->clock->is_movable()) world.tick = std::chrono::milliseconds(5);
   world.volume_options.answers_again = [run] { OnDiskIsBack(run); };
   if (user) {
     world.on_opened = [run, config, user = *user](const std::string& volume_file) {
@@ -245,7 +247,7 @@ async::Task<void> RunNode(ServeRun* run, node::NodeConfig config, std::optional<
 
 // The exit code. Nothing: the node is to be started anew.
 std::optional<int> ServeOnce(const std::string& config_path) {
-  const base::SystemClock clock;
+  const ProgramClock clock;
   async::Shard shard("core");
   ServeRun run{.config_path = config_path, .shard = &shard, .clock = &clock};
   auto config = node::LoadConfig(config_path);

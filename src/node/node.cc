@@ -93,6 +93,8 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts);
 Node::Parts::Parts(NodeConfig node_config, NodeWorld node_world)
     : config(std::move(node_config)), world(std::move(node_world)) {
   world.clock = &checked_clock;
+  metrics.AddCallback("posthorn_jobs_running", "Background jobs that are running or due.",
+                      [this] { return static_cast<double>(services.CountBusy()); });
 }
 Node::Parts::~Parts() {
   jmap = nullptr;  // It has timers on a session thread.

@@ -1,6 +1,7 @@
 // Node: one running Posthorn: the object graph from the device up to the listeners.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <string>
@@ -25,6 +26,8 @@ class Listeners;
 struct NodeWorld {
   async::Shard* shard = nullptr;  // Runs everything but the worker threads.
   const base::Clock* clock = nullptr;
+  // The real time within which the jobs notice that a test has moved `clock`.
+  std::chrono::milliseconds tick{1000};
   std::unique_ptr<mffs::BlockDevice> device;  // Null: the volume that the configuration names is opened, or made.
   mffs::VolumeOptions volume_options{};
   std::unique_ptr<net::Resolver> resolver;  // Null: libunbound, as the configuration says.

@@ -129,8 +129,10 @@ struct Node::Parts : SessionWorld {
 
   async::WorkerPool file_worker{{.name = "files"}};
   async::WorkerPool signing_worker{{.name = "signing", .threads = base::WorkerThreads()}};
-  service::Runner services{
-      {.executor = executor(), .clock = &checked_clock, .is_coordinator = [this] { return IsCoordinator(); }}};
+  service::Runner services{{.executor = executor(),
+                            .clock = &checked_clock,
+                            .is_coordinator = [this] { return IsCoordinator(); },
+                            .tick = world.tick}};
   Reloader reloader{&file_worker};
   std::unique_ptr<ClockWatch> clock_watch;
   OpenedVolumeFile volume_file;

@@ -64,9 +64,7 @@ service::Findings Runner::Findings() const {
   for (const Member& member : members_) {
     member.service->AddFindings(&findings);
     for (const Schedule& schedule : member.schedules) {
-      if (schedule.job.has_own_finding || schedule.failures < kFailuresToReport ||
-          schedule.last_failure_at - schedule.first_failure_at < kFailingToReport)
-        continue;
+      if (schedule.job.has_own_finding || !KeepsFailing(schedule)) continue;
       findings.push_back(
           {.code = FindingCode::kJobFailing,
            .subject = std::string(schedule.job.name),
@@ -76,11 +74,12 @@ service::Findings Runner::Findings() const {
   return findings;
 }
 
-bool Runner::IsBusy() const {
-  const auto is_busy = [this](const Schedule& schedule) { return schedule.is_running || IsDue(schedule); };
-  return std::ranges::any_of(members_, [&is_busy](const Member& member) {
-    return !member.tasks.stopping() && std::ranges::any_of(member.schedules, is_busy);
-  });
+std::size_t Runner::CountBusy() const {
+  std::size_t count = 0;
+  for (const Member& member : members_) {
+    for (const Schedule& schedule : member.schedules) count += schedule.is_running || IsDue(schedule) ? 1 : 0;
+  }
+  return count;
 }
 
 void Runner::StartMember(Member* member) {
@@ -155,20 +154,25 @@ void Runner::NoteFailure(Schedule* schedule, const base::Error& error) {
   constexpr std::uint32_t kDoublingsMax = 16;
   const Job& job = schedule->job;
   const base::SteadyTime now = world_.clock->SteadyNow();
-  if (schedule->failures == 0) {
-    schedule->first_failure_at = now;
-    if (job.log_failure) {
-      job.log_failure(error);
-    } else {
-      base::LogWarning("job_failed", {{"job", job.name}, {"why", error.message()}, {"note", "it is retried"}});
-    }
-  }
+  const bool was_failing = KeepsFailing(*schedule);
+  if (schedule->failures == 0) schedule->first_failure_at = now;
   // A wake-up during the run counts like one after it.
   const std::uint32_t doublings = schedule->due_at ? 0 : std::min(schedule->failures, kDoublingsMax);
   schedule->due_at = now + std::min(job.retry_min * (1 << doublings), std::max(job.retry_min, job.retry_max));
   schedule->failures += 1;
   schedule->last_failure_at = now;
   schedule->last_error = error.message();
+  if (job.log_failure) {
+    if (schedule->failures == 1) job.log_failure(error);
+  } else if (!was_failing && KeepsFailing(*schedule)) {
+    base::LogWarning("job_failing",
+                     {{"job", job.name}, {"why", error.message()}, {"do", "remove the cause; it is retried"}});
+  }
+}
+
+bool Runner::KeepsFailing(const Schedule& schedule) {
+  return schedule.failures >= kFailuresToReport &&
+         schedule.last_failure_at - schedule.first_failure_at >= kFailingToReport;
 }
 
 void Runner::MakeDueBy(Schedule* schedule, base::SteadyTime latest) {

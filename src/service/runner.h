@@ -63,8 +63,8 @@ class Runner {
   void Review();
   // Returns the findings of all services, and one for each job that keeps failing.
   service::Findings Findings() const;
-  // Whether a job is running or due.
-  bool IsBusy() const;
+  // Counts the jobs that are running or due.
+  std::size_t CountBusy() const;
 
  private:
   struct Schedule {
@@ -99,6 +99,7 @@ class Runner {
   void FollowCoordinator(Schedule* schedule);
   void Wake(Schedule* schedule);
   void NoteFailure(Schedule* schedule, const base::Error& error);
+  static bool KeepsFailing(const Schedule& schedule);
   static void MakeDueBy(Schedule* schedule, base::SteadyTime latest);
 
   World world_;

@@ -89,7 +89,7 @@ TEST_F(RunnerTest, RunsAJobWhenItSaysThatItIsDue) {
   Start();
   EXPECT_EQ(SecondsToNextRun(), 5);
   EXPECT_EQ(SecondsToNextRun(), 90);
-  EXPECT_FALSE(runner_.IsBusy());
+  EXPECT_EQ(runner_.CountBusy(), 0u);
 }
 
 TEST_F(RunnerTest, RunsAJobOnceHoweverFarTheClockHasMoved) {
@@ -112,7 +112,7 @@ TEST_F(RunnerTest, RepeatsARunDuringWhichTheJobWasWoken) {
   one_.outcome = NextRun::WhenWoken();
   one_.is_held = true;
   Start();
-  EXPECT_TRUE(runner_.IsBusy());
+  EXPECT_EQ(runner_.CountBusy(), 1u);
   one_.trigger.Wake();
   one_.trigger.Wake();
   one_.is_held = false;

@@ -65,7 +65,7 @@ struct Job {
   std::function<std::uint64_t()> watches{};
   // Drops what only the coordinator knows. It is called between runs.
   std::function<void()> on_deposed{};
-  // Logs the first error of a series in place of the event `job_failed`.
+  // Logs the first error of a series in place of the event `job_failing`, which waits for a minute.
   std::function<void(const base::Error&)> log_failure{};
   // The service reports this job's errors under a code of their own, so the runner adds no `job_failing`.
   bool has_own_finding = false;

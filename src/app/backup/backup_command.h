@@ -11,6 +11,7 @@
 #include "app/backup/site_backup.h"
 #include "app/backup/target_options.h"
 #include "app/cli/invocation.h"
+#include "app/program_clock.h"
 #include "base/clock.h"
 #include "base/result.h"
 
@@ -41,7 +42,7 @@ class BackupCommand {
   TargetOptions target_;
   std::optional<std::size_t> keep_;  // Nothing: as configured.
   bool is_quiet_ = false;
-  base::SystemClock clock_;
+  ProgramClock clock_;
 };
 
 }  // namespace app

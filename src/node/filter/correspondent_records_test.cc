@@ -46,7 +46,7 @@ TEST_F(StoredCorrespondents, AreFoundWhenTheTableInMemoryHasDroppedThem) {
   service::Runner runner({.executor = node_.executor(), .clock = &node_.clock(), .tick = std::chrono::milliseconds(1)});
   runner.Add(service::Phase::kSiteWork, &records);
   runner.Start();
-  while (runner.IsBusy()) node_.Run(async::Sleep(std::chrono::milliseconds(1)));
+  while (runner.CountBusy() > 0) node_.Run(async::Sleep(std::chrono::milliseconds(1)));
   senders.LearnSent({.account = kWriter, .recipients = {"Pat@Far.test"}}, 0, true);
   senders.LearnSent({.account = kWriter, .recipients = {"robot@far.test"}}, 0, false);
   while (!node_.Do(gateway::ReadRecord<CorrespondentList>(&client_, account_)))

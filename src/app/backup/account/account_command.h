@@ -12,6 +12,7 @@
 #include "app/backup/restore_options.h"
 #include "app/cli/invocation.h"
 #include "app/cli/progress_bar.h"
+#include "app/program_clock.h"
 #include "backup/run_list.h"
 #include "base/clock.h"
 #include "base/result.h"
@@ -57,7 +58,7 @@ class AccountCommand {
   const backup::RunList* const runs_;
   store::AccountId id_{};
   std::vector<std::string> warnings_;
-  base::SystemClock clock_;
+  ProgramClock clock_;
 };
 
 }  // namespace app

@@ -9,6 +9,7 @@
 #include "accounts/archive/shards.h"
 #include "accounts/role.h"
 #include "admin/commands/mailbox_json.h"
+#include "app/program_clock.h"
 #include "backup/account/run_account_reader.h"
 #include "base/clock.h"
 #include "mail/address/archive_shard.h"
@@ -69,7 +70,7 @@ Result<BackupSource::Opened> BackupSource::OpenAccount(const Options& options) {
     return opened;
   }
   if (options.accounts == nullptr) {
-    ASSIGN_OR_RETURN(opened.run, backup::RunAccounts::Open(run.repository, run.stored, base::SystemClock().WallNow()));
+    ASSIGN_OR_RETURN(opened.run, backup::RunAccounts::Open(run.repository, run.stored, ProgramClock().WallNow()));
   }
   backup::RunAccounts* const accounts = opened.run ? opened.run.get() : options.accounts;
   ASSIGN_OR_RETURN(const store::AccountId id, options.address.empty() ? options.id : accounts->Find(options.address));

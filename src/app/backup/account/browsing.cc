@@ -13,6 +13,7 @@
 #include "app/backup/account/current_account.h"
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
+#include "app/program_clock.h"
 #include "base/text.h"
 #include "console/mail_preview.h"
 #include "mail/address/archive_shard.h"
@@ -73,8 +74,7 @@ std::string WithHintOfNextPage(const TextTable& table, const json::object& page)
 Result<json::object> ListRunAccounts(const backup::ListedRun& run, const RestoreOptions& options, TransferNode* node) {
   if (run.is_segments())
     return Error(Errc::kUnsupported, "the accounts in a backup of an older release cannot be listed");
-  ASSIGN_OR_RETURN(const auto opened,
-                   backup::RunAccounts::Open(run.repository, run.stored, base::SystemClock().WallNow()));
+  ASSIGN_OR_RETURN(const auto opened, backup::RunAccounts::Open(run.repository, run.stored, ProgramClock().WallNow()));
   ASSIGN_OR_RETURN(backup::RunAccountList list, opened->List());
   const std::string search = mail::LowerAscii(options.search);
   std::erase_if(list.accounts, [&](const backup::RunAccount& account) {

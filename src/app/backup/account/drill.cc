@@ -10,6 +10,7 @@
 #include "accounts/aliases.h"
 #include "app/backup/account/current_account.h"
 #include "app/cli/pages.h"
+#include "app/program_clock.h"
 #include "mail/address/archive_shard.h"
 
 namespace app {
@@ -37,7 +38,7 @@ std::vector<std::string> DrillReport::AllProblems() const {
 Result<DrillReport> Drill::Run() {
   ASSIGN_OR_RETURN(const bool is_own, IsOwnSite(node_, run_->stored.header.site));
   if (!is_own) return Error(Errc::kInvalid, fmt::format("backup {} is of another site than this node", run_->name));
-  ASSIGN_OR_RETURN(accounts_, backup::RunAccounts::Open(run_->repository, run_->stored, base::SystemClock().WallNow()));
+  ASSIGN_OR_RETURN(accounts_, backup::RunAccounts::Open(run_->repository, run_->stored, ProgramClock().WallNow()));
   RETURN_IF_ERROR(ReadFiles());
   ASSIGN_OR_RETURN(const backup::RunAccountList list, accounts_->List());
   if (!list.is_complete) report_.problems.emplace_back("it lacks a partition, or its list of accounts is damaged");

@@ -13,6 +13,7 @@
 #include "app/cli/progress_bar.h"
 #include "app/cli/text.h"
 #include "app/mffs/image.h"
+#include "app/program_clock.h"
 #include "backup/repository/inventory.h"
 #include "backup/run.h"
 #include "backup/run_list.h"
@@ -176,7 +177,7 @@ Result<> MarkNamedRuns(const std::vector<std::string>& names, std::vector<Prunab
 
 Result<> PruneRepository(backup::Repository* repository, const std::vector<PrunableRun>& runs,
                          backup::PruneOptions options, PruneReport* total) {
-  options.now = base::SystemClock().WallNow();
+  options.now = ProgramClock().WallNow();
   for (const PrunableRun& run : runs) {
     if (run.repository == repository && !run.stays) options.runs_to_remove.insert(run.id);
   }

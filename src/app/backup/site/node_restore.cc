@@ -17,6 +17,7 @@
 #include "app/cli/progress_bar.h"
 #include "app/cli/text.h"
 #include "app/mffs/image.h"
+#include "app/program_clock.h"
 #include "backup/repository/lease.h"
 #include "backup/restore/damage_notice.h"
 #include "base/size.h"
@@ -79,7 +80,7 @@ NodeRestore::NodeRestore(World world, NodeRestorePlan plan)
 Result<int> NodeRestore::Run() {
   const RestoreOptions& options = *world_.options;
   const QuietLog quiet;
-  const backup::RunInUse in_use(world_.run->repository, world_.run->stored, base::SystemClock().WallNow());
+  const backup::RunInUse in_use(world_.run->repository, world_.run->stored, ProgramClock().WallNow());
   ASSIGN_OR_RETURN(const node::NodeConfig config, RestoreConfiguration());
   RETURN_IF_ERROR(CheckNodeIsStopped(*world_.invocation));
   RETURN_IF_ERROR(CheckMayOverwrite(config, options.force));

@@ -11,6 +11,7 @@
 #include "app/backup/run_names.h"
 #include "app/cli/text.h"
 #include "app/privileges.h"
+#include "app/program_clock.h"
 #include "base/clock.h"
 #include "base/replace_file.h"
 #include "mffs/device/preallocate.h"
@@ -101,7 +102,7 @@ Result<std::string> ReplaceVolume(const node::NodeConfig& config, std::uint64_t 
 Result<std::string> SetAside(const std::string& path) {
   std::error_code failed;
   if (!fs::exists(path, failed)) return std::string();
-  const std::string dated = fmt::format("{}{}{}", path, node::kSetAsideInfix, NameOfRun(base::SystemClock().WallNow()));
+  const std::string dated = fmt::format("{}{}{}", path, node::kSetAsideInfix, NameOfRun(ProgramClock().WallNow()));
   std::string aside = dated;
   // Two restores can end in the same second.
   for (int number = 2; fs::exists(aside, failed); ++number) aside = fmt::format("{}.{}", dated, number);
