@@ -13,6 +13,7 @@
 #include "async/turn.h"
 #include "collections/damage.h"
 #include "mail/digest.h"
+#include "vobject/files/calendar_file.h"
 
 namespace collections {
 namespace {
@@ -71,6 +72,10 @@ class ImportBatch {
     if (stored) {
       ASSIGN_OR_CO_RETURN(old, co_await ReadDespiteDamage(store_, edit().index, std::vector(1, stored)));
     }
+    if (stored && KeepsNewer(*object, old.front())) {
+      counts_.kept += 1;
+      co_return Result<>();
+    }
     Result<std::string> bytes = BytesToStore(*object, name, old.front());
     NewObject put{
         .name = std::move(name), .bytes = bytes.value_or(""), .summary = object->summary, .is_imported = true};
@@ -88,6 +93,11 @@ class ImportBatch {
       edit().puts.push_back(std::move(put));
     }
     co_return Result<>();
+  }
+
+  // Files come in any order, whereas the server of a migration always has the newest version.
+  bool KeepsNewer(const ValidObject& object, const Content& old) const {
+    return options_.origin.empty() && !options_.replaces_changed && vobject::IsOlderVersion(object.bytes, old.bytes);
   }
 
   Result<std::string> BytesToStore(const ValidObject& object, std::string_view name, const Content& old) const {

@@ -19,7 +19,8 @@ namespace collections {
 
 struct ImportOptions {
   bool is_dry_run = false;
-  bool replaces_changed = false;  // Otherwise an object is replaced only if an import has written it last.
+  // Otherwise an object is replaced only if an import has written it last, and not by an older version.
+  bool replaces_changed = false;
   // Only for a migration: it stands for the old server's collection, and begins the names of new objects. What has been
   // deleted here then stays deleted.
   std::string origin{};
@@ -32,7 +33,7 @@ struct ImportCounts {
   std::uint64_t added = 0;
   std::uint64_t changed = 0;
   std::uint64_t unchanged = 0;
-  std::uint64_t kept = 0;  // They differ, but were changed or deleted here.
+  std::uint64_t kept = 0;  // They differ, but were changed or deleted here, or are newer.
   std::uint64_t failed = 0;
   std::vector<std::string> problems{};  // Of the first that have failed.
 

@@ -29,11 +29,11 @@ class ImportTest : public CollectionsFixture {
 };
 
 TEST_F(ImportTest, StoresSeveralBatchesPastABadItemAndThenChangesNothing) {
-  std::string text = TestEvent("bad", "Bad", "no colon\r\n");
+  std::string text = TestEvent("bad", "Bad", "PRIORITY:1\r\nno colon\r\n");
   for (std::size_t i = 0; i < 2 * kPutsMax + 1; ++i) text += TestEvent(fmt::format("a/{}", i));
   const View view = Target();
   EXPECT_EQ(Run(view, text), "101 0 0 0 1");
-  EXPECT_EQ(last_.problems, std::vector<std::string>{"line 4: line 10 is not of the form NAME:value"});
+  EXPECT_EQ(last_.problems, std::vector<std::string>{"line 4: line 11 is not of the form NAME:value"});
   const std::string token = SyncTokenOf(Open(view.collection)->mailbox());
   EXPECT_EQ(Run(view, text), "0 0 101 0 1");
   EXPECT_EQ(SyncTokenOf(Open(view.collection)->mailbox()), token);
@@ -47,6 +47,16 @@ TEST_F(ImportTest, ReplacesOnlyWhatAnImportHasWritten) {
   EXPECT_EQ(Run(view, newer), "0 1 0 1 0");
   EXPECT_EQ(Get(view.collection, NameOf(view, "b")), TestEvent("b", "Edited here"));
   EXPECT_EQ(Run(view, newer, {.replaces_changed = true}), "0 1 1 0 0");
+}
+
+TEST_F(ImportTest, KeepsTheNewerVersionOfAnEarlierFile) {
+  const View view = Target();
+  std::string older = TestEvent("a", "Older");
+  older.replace(older.find("DTSTAMP:2027"), 12, "DTSTAMP:2026");
+  Run(view, TestEvent("a"));
+  EXPECT_EQ(Run(view, older), "0 0 0 1 0");
+  EXPECT_EQ(Run(view, older, {.replaces_changed = true}), "0 1 0 0 0");
+  EXPECT_EQ(Run(view, TestEvent("a")), "0 1 0 0 0");
 }
 
 TEST_F(ImportTest, BringsBackWhatWasDeletedUnlessItIsAMigration) {

@@ -53,10 +53,7 @@ Result<vobject::ValidObject> ObjectOfRemote(const std::string& bytes, bool is_ca
   normalizer.Append(bytes, with_crlf);
   normalizer.Finish(with_crlf);
   if (Result<vobject::ValidObject> object = vobject::Validate(std::move(with_crlf), is_card)) return object;
-  ASSIGN_OR_RETURN(const vobject::ImportFile file, vobject::ImportFile::Open(bytes));
-  if (file.size() != 1 || file.contents().has_cards != is_card)
-    return Error(Errc::kInvalid, is_card ? "it is not one card" : "it is not one event or task");
-  return file.Read(0);
+  return vobject::Mend(bytes, is_card);
 }
 
 }  // namespace

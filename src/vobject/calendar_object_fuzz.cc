@@ -42,7 +42,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   if (const auto parsed = vobject::Parse(bytes)) {
     const std::string written = Write(*parsed);
-    const vobject::Component again = vobject::Parse(written).value();
+    // What has been mended needs no mending when it has been written.
+    const vobject::Component again = vobject::Parse(written, {.mends = false}).value();
     CHECK(vobject::Parse(Write(again)).value() == again);
   }
   if (const auto card = vobject::ReadCard(bytes)) CHECK(!card->summary.uid.empty());

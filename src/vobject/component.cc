@@ -22,24 +22,63 @@ std::size_t CountItems(const Property& property) {
   return count;
 }
 
-// `open` holds the components that have begun and not ended, below a nameless one that collects the result.
-base::Result<> AddLine(Property line, std::vector<Component>* open) {
+Error Unbalanced() {
+  return {Errc::kInvalid, "its BEGIN or END is missing; is it cut off?"};
+}
+
+// `open` holds the components that have begun and not ended, below a nameless one that collects the result. Returns
+// where the line is stored until the next call, or null for BEGIN and END.
+base::Result<Property*> AddLine(Property line, std::vector<Component>* open) {
   if (line.name == "BEGIN") {
     if (open->size() > kDepthMax) return Error(Errc::kLimit, fmt::format("components nest over {} deep", kDepthMax));
     open->push_back({.name = mail::UpperAscii(mail::Trim(line.value))});
-  } else if (open->size() == 1) {
-    return Error(Errc::kInvalid, "it stands outside BEGIN and END");
-  } else if (line.name == "END") {
-    Component ended = std::move(open->back());
-    open->pop_back();
-    if (!mail::EqualsIgnoreCase(mail::Trim(line.value), ended.name)) {
-      return Error(Errc::kInvalid, "END does not match BEGIN");
-    }
-    open->back().components.push_back(std::move(ended));
-  } else {
-    open->back().properties.push_back(std::move(line));
+    return nullptr;
   }
-  return {};
+  if (open->size() == 1) return Unbalanced();
+  if (line.name != "END") return &open->back().properties.emplace_back(std::move(line));
+  Component ended = std::move(open->back());
+  open->pop_back();
+  if (!mail::EqualsIgnoreCase(mail::Trim(line.value), ended.name)) return Unbalanced();
+  open->back().components.push_back(std::move(ended));
+  return nullptr;
+}
+
+// Programs write the names of properties in capitals, which tells such a line from the rest of a text.
+bool BeginsWithPropertyName(std::string_view line) {
+  const std::size_t end = line.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-");
+  return end != std::string_view::npos && mail::IsAsciiAlpha(line.front()) && (line[end] == ';' || line[end] == ':');
+}
+
+bool BeginsWithParameters(std::string_view line) {
+  return BeginsWithPropertyName(line) && line.contains('=');
+}
+
+// Joins lines until the property has a value, but never takes another property for it. iCloud writes a postal address
+// into a parameter in this way, and its last line may be "USA:geo:37.3,-122.0".
+std::optional<Property> CompleteParameters(std::string line, std::string_view* rest) {
+  constexpr int kJoinedLinesMax = 16;
+  for (int count = 0; count < kJoinedLinesMax && !rest->empty(); ++count) {
+    const std::string next = TakeContentLine(rest);
+    if (BeginsWithPropertyName(next) && !next.contains(":geo:")) break;
+    line.append("\n").append(next);
+    if (std::optional<Property> property = ParseContentLine(line)) return property;
+  }
+  return std::nullopt;
+}
+
+// Adds a line that is no property to the value before it, unless that could change a time, an address or the like.
+bool ContinueValue(std::string_view line, std::size_t line_breaks, Property* last) {
+  constexpr std::string_view kTexts[] = {"ADR",      "COMMENT", "CONTACT", "DESCRIPTION", "FN",   "LABEL",   "LOCATION",
+                                         "NICKNAME", "N",       "NOTE",    "ORG",         "ROLE", "SUMMARY", "TITLE"};
+  constexpr std::size_t kParametersMax = 16;  // They are searched for each line.
+  if (last == nullptr || last->parameters.size() > kParametersMax) return false;
+  // Some phones do not indent the lines of a photo.
+  const bool is_base64 = last->HasParameter("ENCODING", "BASE64") || last->HasParameter("ENCODING", "B") ||
+                         last->FindParameter("BASE64") != nullptr;
+  if (!is_base64 && !last->name.starts_with("X-") && std::ranges::count(kTexts, last->name) == 0) return false;
+  for (std::size_t count = 0; !is_base64 && count < line_breaks; ++count) last->value += "\\n";
+  last->value += line;
+  return true;
 }
 
 void AppendComponent(const Component& component, std::string* out) {
@@ -108,26 +147,42 @@ void Component::Remove(std::string_view property) {
   std::erase_if(properties, [&](const Property& each) { return each.name == property; });
 }
 
-base::Result<Component> Parse(std::string_view text, std::size_t bytes_max) {
-  if (text.size() > bytes_max) {
-    return Error(Errc::kLimit, fmt::format("the object has over {} bytes", bytes_max));
+base::Result<Component> Parse(std::string_view text, const ParseOptions& options) {
+  if (text.size() > options.bytes_max) {
+    return Error(Errc::kLimit, fmt::format("the object has over {} bytes", options.bytes_max));
   }
   base::TakePrefix(&text, mail::kByteOrderMark);
   std::vector<Component> open(1);
-  for (std::size_t number = 1, items = 0; !text.empty(); ++number) {
-    const std::string line = TakeContentLine(&text);
-    if (mail::Trim(line).empty()) continue;
+  Property* last = nullptr;
+  std::size_t items = 0;
+  std::size_t empty_lines = 0;
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::size_t offset = text.size() - rest.size();
+    const std::string line = options.take_line(&rest);
+    if (mail::Trim(line).empty()) {
+      empty_lines += 1;
+      continue;
+    }
+    const std::size_t line_breaks = 1 + std::exchange(empty_lines, 0);
     std::optional<Property> property = ParseContentLine(line);
-    if (!property.has_value()) return Error(Errc::kInvalid, fmt::format("content line {} is not NAME:value", number));
+    if (!property.has_value() && options.mends) {
+      if (BeginsWithParameters(line)) {
+        property = CompleteParameters(line, &rest);
+      } else if (ContinueValue(line, line_breaks, last)) {
+        continue;
+      }
+    }
+    if (!property.has_value()) {
+      const auto number = options.first_line + std::ranges::count(text.substr(0, offset), '\n');
+      return Error(Errc::kInvalid, fmt::format("line {} is not of the form NAME:value", number));
+    }
     items += CountItems(*property);
     if (items > kItemsMax) {
       return Error(Errc::kLimit, fmt::format("the object has over {} properties and parameters", kItemsMax));
     }
-    if (auto added = AddLine(*std::move(property), &open); !added.has_value()) {
-      return std::move(added).error().In(fmt::format("content line {}", number));
-    }
+    ASSIGN_OR_RETURN(last, AddLine(*std::move(property), &open));
   }
-  if (open.size() != 1) return Error(Errc::kInvalid, "an END is missing");
+  if (open.size() != 1) return Unbalanced();
   if (open.front().components.size() != 1) return Error(Errc::kInvalid, "the text must hold exactly one object");
   return std::move(open.front().components.front());
 }

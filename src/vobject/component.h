@@ -3,6 +3,8 @@
 // put a component's properties before its children.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,9 +42,17 @@ struct Component {
   bool operator==(const Component&) const = default;
 };
 
+struct ParseOptions {
+  std::size_t bytes_max = kObjectBytesMax;
+  // Whether a line break that was not escaped is read as a part of the text or the parameter that it interrupts.
+  bool mends = true;
+  std::uint32_t first_line = 1;  // The number that errors give the first line.
+  std::string (*take_line)(std::string_view* text) = TakeContentLine;
+};
+
 // Parses hostile text that holds exactly one component. It accepts a byte order mark, bare LF and empty lines, and does
 // not look at values. Errors: kInvalid, kLimit (`bytes_max`, kDepthMax, kItemsMax).
-base::Result<Component> Parse(std::string_view text, std::size_t bytes_max = kObjectBytesMax);
+base::Result<Component> Parse(std::string_view text, const ParseOptions& options = {});
 
 std::string Write(const Component& component);
 

@@ -2,6 +2,8 @@
 
 #include <array>
 #include <ranges>
+#include <string>
+#include <utility>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -61,6 +63,42 @@ TEST(Component, RefusesBrokenStructure) {
     const auto parsed = Parse(LinesOf(text));
     ASSERT_FALSE(parsed.has_value()) << text;
     EXPECT_EQ(parsed.error().code(), base::Errc::kInvalid) << text;
+  }
+}
+
+TEST(Component, MendsRawLineBreaks) {
+  const std::pair<std::string, std::string> rows[] = {
+      {"FN:Ola Nord||Lund|TEL:1", "FN:Ola Nord\\n\\nLund|TEL:1"},
+      {"DESCRIPTION:a|See you at 10:00", "DESCRIPTION:a\\nSee you at 10:00"},
+      {"X-A;X-TITLE=4 Mill Lane|Leeds LS1|England:geo:1,2|B:c",
+       "X-A;X-TITLE=4 Mill Lane^nLeeds LS1^nEngland:geo:1,2|B:c"},
+      {"X-A;X-B=\"c|d: e\";X-F=g|USA:geo:1,2", "X-A;X-B=\"c^nd: e\";X-F=g^nUSA:geo:1,2"},
+      {"PHOTO;ENCODING=b:AAAA|BBBB", "PHOTO;ENCODING=b:AAAABBBB"}};
+  for (const auto& [broken, mended] : rows) {
+    const std::string text = LinesOf("BEGIN:V|" + broken + "|END:V");
+    EXPECT_EQ(Write(Parse(text).value_or(Component())), LinesOf("BEGIN:V|" + mended + "|END:V"));
+    EXPECT_FALSE(Parse(text, {.mends = false}).has_value()) << broken;
+  }
+}
+
+TEST(Component, MendsNothingThatWouldLoseAPropertyOrChangeATime) {
+  for (const std::string lines :
+       {"DTSTART:20270104|T090000", "X-A;B=c|CLASS:PRIVATE", "SUMMARY:a|ATTENDEE;CN=b", "SUMMARY:a|BEGIN:W|END:W|b"}) {
+    EXPECT_FALSE(Parse(LinesOf("BEGIN:V|" + lines + "|END:V")).has_value()) << lines;
+  }
+}
+
+TEST(Component, RandomTextSurvivesRawLineBreaks) {
+  base::Random random(base::SeedOfTest());
+  for (int round = 0; round < 300; ++round) {
+    constexpr std::array kPieces = {"a", "b c", "é", "1", "\nd", "\n\ne f"};
+    std::string text = "g";
+    for (auto left = random.Below(8); left > 0; --left) text += kPieces[random.Below(kPieces.size())];
+    const auto card = Parse(LinesOf("BEGIN:V|NOTE:" + text + "|X-A;B=" + text + ":h|C:i|END:V"));
+    ASSERT_TRUE(card.has_value()) << text;
+    ASSERT_EQ(card->properties.size(), 3u) << text;
+    ASSERT_EQ(card->Text("NOTE"), text);
+    ASSERT_EQ(card->properties[1].ParameterValue("B"), text);
   }
 }
 

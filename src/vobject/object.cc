@@ -26,9 +26,9 @@ std::unexpected<Refusal> RefuseObject(Flaw flaw, std::string message) {
   return std::unexpected(Refusal{.flaw = flaw, .message = std::move(message)});
 }
 
-// XML must be able to carry the bytes as they are, so a client's text goes through mail::JoinSplitCharacters() first.
+// The bytes are stored as they are, so XML must be able to carry them, and every client to read them.
 std::expected<Component, Refusal> ParseRoot(std::string_view bytes, std::string_view name) {
-  base::Result<Component> root = Parse(bytes);
+  base::Result<Component> root = Parse(bytes, {.mends = false});
   if (!root.has_value()) {
     return RefuseObject(root.error().code() == base::Errc::kLimit ? Flaw::kTooLarge : Flaw::kMalformed,
                         root.error().message());
@@ -168,7 +168,7 @@ std::string WriteOutline(const Component& calendar) {
 
 base::Result<Schedule> ReadOutline(std::string_view outline) {
   // Folding and CRLF can make the outline longer than its object, but they cannot double it.
-  ASSIGN_OR_RETURN(const Component calendar, Parse(outline, 2 * kObjectBytesMax));
+  ASSIGN_OR_RETURN(const Component calendar, Parse(outline, {.bytes_max = 2 * kObjectBytesMax}));
   return Schedule::Of(calendar);
 }
 

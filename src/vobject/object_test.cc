@@ -47,6 +47,7 @@ TEST(Object, NamesTheFlawOfACalendarObject) {
       {WrapInEvent("DTSTART:20260105|EXDATE:20260230"), Flaw::kMalformed},
       {WrapInEvent("DTSTART:20260105|SUMMARY:\xe9"), Flaw::kMalformed},
       {WrapInEvent("DTSTART:20260105|SUMMARY:\x01"), Flaw::kMalformed},
+      {WrapInEvent("DTSTART:20260105|SUMMARY:a|b"), Flaw::kMalformed},
       {"BEGIN:VJOURNAL|UID:u|END:VJOURNAL", Flaw::kUnsupportedComponent},
       {"PRODID:empty", Flaw::kNotOneObject},
       {"METHOD:REQUEST|" + event, Flaw::kNotOneObject},

@@ -1,7 +1,6 @@
 #include "vobject/files/blocks.h"
 
 #include <algorithm>
-#include <optional>
 #include <span>
 #include <utility>
 
@@ -23,7 +22,7 @@ using base::Error;
 using base::Result;
 
 constexpr std::string_view kNeverNested[] = {"VCALENDAR", "VCARD", "VEVENT", "VJOURNAL", "VTIMEZONE", "VTODO"};
-constexpr std::string_view kIdentifying[] = {"RECURRENCE-ID", "SEQUENCE", "TZID", "UID"};
+constexpr std::string_view kIdentifying[] = {"DTSTAMP", "RECURRENCE-ID", "SEQUENCE", "TZID", "UID"};
 constexpr std::string_view kOfCalendar[] = {"METHOD",       "PRODID",       "VERSION", "X-APPLE-CALENDAR-COLOR",
                                             "X-WR-CALNAME", "X-WR-TIMEZONE"};
 
@@ -32,53 +31,30 @@ bool HasEncoding(const Property& property, std::string_view encoding) {
   return property.HasParameter("ENCODING", encoding) || property.FindParameter(encoding) != nullptr;
 }
 
-// Reads the properties of a text, and counts its lines.
-class LineReader {
- public:
-  LineReader(std::string_view text, std::uint32_t first_line) : rest_(text), next_line_(first_line) {}
+// Blanks may follow it (RFC 2045 §6.7). Only the end is looked at, so that many blank lines take linear time.
+bool EndsWithSoftBreak(std::string_view line) {
+  return mail::Trim(line.substr(line.size() - std::min<std::size_t>(line.size(), 16))).ends_with('=');
+}
 
-  std::string_view rest() const { return rest_; }
-  std::uint32_t next_line() const { return next_line_; }
+bool IsQuotedPrintable(std::string_view line) {
+  return mail::UpperAscii(line.substr(0, line.find(':'))).contains("QUOTED-PRINTABLE") &&
+         HasEncoding(ParseContentLine(line).value_or(Property()), "QUOTED-PRINTABLE");
+}
 
-  // Returns the next line, unfolded. The text must not have ended.
-  std::string Take() {
-    const std::string_view before = rest_;
-    std::string line = TakeContentLine(&rest_);
-    // A soft line break of quoted-printable continues the value without the indent of a folded line.
-    if (line.contains('=') && IsQuotedPrintable(line)) {
-      rest_ = before;
-      line = base::TakeUntil(&rest_, '\n');
-      while (!rest_.empty() && (EndsWithSoftBreak(line) || mail::IsBlank(rest_.front()))) {
-        if (EndsWithSoftBreak(line)) line.resize(line.rfind('='));
-        if (mail::StartsWithIgnoreCase(rest_, "END:VCARD")) break;
-        line += base::TakeUntil(&rest_, '\n');
-      }
-    }
-    next_line_ += std::ranges::count(before.substr(0, before.size() - rest_.size()), '\n');
-    return line;
+// As TakeContentLine(), but a soft line break of quoted-printable also continues the line.
+std::string TakeLineOfFile(std::string_view* rest) {
+  base::TakePrefix(rest, mail::kByteOrderMark);  // Files that were joined have them within.
+  const std::string_view before = *rest;
+  std::string line = TakeContentLine(rest);
+  if (!line.contains('=') || !IsQuotedPrintable(line)) return line;
+  *rest = before;
+  line = base::TakeUntil(rest, '\n');
+  while (!rest->empty() && (EndsWithSoftBreak(line) || mail::IsBlank(rest->front()))) {
+    if (EndsWithSoftBreak(line)) line.resize(line.rfind('='));
+    if (mail::StartsWithIgnoreCase(*rest, "END:VCARD")) break;
+    line += base::TakeUntil(rest, '\n');
   }
-
- private:
-  // Blanks may follow it (RFC 2045 §6.7). Only the end is looked at, so that many blank lines take linear time.
-  static bool EndsWithSoftBreak(std::string_view line) {
-    return mail::Trim(line.substr(line.size() - std::min<std::size_t>(line.size(), 16))).ends_with('=');
-  }
-  static bool IsQuotedPrintable(std::string_view line) {
-    return mail::UpperAscii(line.substr(0, line.find(':'))).contains("QUOTED-PRINTABLE") &&
-           HasEncoding(ParseContentLine(line).value_or(Property()), "QUOTED-PRINTABLE");
-  }
-
-  std::string_view rest_;
-  std::uint32_t next_line_;
-};
-
-// Files that were joined have byte order marks within.
-std::optional<Property> ParseLine(std::string_view line) {
-  base::TakePrefix(&line, mail::kByteOrderMark);
-  std::optional<Property> property = ParseContentLine(line);
-  if (property && (property->name == "BEGIN" || property->name == "END"))
-    property->value = mail::UpperAscii(mail::Trim(property->value));
-  return property;
+  return line;
 }
 
 void Decode(Property* property) {
@@ -106,18 +82,9 @@ void KeepFirst(std::span<const std::string_view> names, Property property, Compo
   component->Add(property.name, mail::Trim(property.value));
 }
 
-// Returns whether a line that is no property has an explanation.
-bool TakeStrayLine(std::string_view line, Component* component, bool* is_in_extension) {
-  if (mail::Trim(line).empty()) return true;
-  Property* const last = component->properties.empty() ? nullptr : &component->properties.back();
-  // Some phones do not indent the lines of a photo.
-  if (last != nullptr && HasEncoding(*last, "BASE64")) {
-    last->value += line;
-    return true;
-  }
-  // Apple has written the line breaks of an address into a parameter of X-APPLE-STRUCTURED-LOCATION as they were.
-  *is_in_extension = *is_in_extension || line.starts_with("X-APPLE-");
-  return *is_in_extension;
+void DecodeAll(Component* component) {
+  for (Property& property : component->properties) Decode(&property);
+  for (Component& child : component->components) DecodeAll(&child);
 }
 
 }  // namespace
@@ -125,11 +92,14 @@ bool TakeStrayLine(std::string_view line, Component* component, bool* is_in_exte
 Result<Blocks> FindBlocks(std::string_view text) {
   Blocks found;
   std::size_t depth = 0;  // Within the last block.
-  for (LineReader lines(text, 1); !lines.rest().empty();) {
-    const char* const start = lines.rest().data();
-    const std::uint32_t line = lines.next_line();
-    Property property = ParseLine(lines.Take()).value_or(Property());
+  std::uint32_t next_line = 1;
+  for (std::string_view rest = text; !rest.empty();) {
+    const char* const start = rest.data();
+    const std::uint32_t line = next_line;
+    Property property = ParseContentLine(TakeLineOfFile(&rest)).value_or(Property());
+    next_line += std::count(start, rest.data(), '\n');
     const bool begins = property.name == "BEGIN";
+    if (begins || property.name == "END") property.value = mail::UpperAscii(mail::Trim(property.value));
     const bool lacks_begin = depth == 0 && property.name == "END" && property.value != "VCALENDAR";
     if (begins && std::ranges::count(kNeverNested, property.value) > 0) depth = 0;
     if (begins && property.value == "VCALENDAR") {
@@ -145,7 +115,7 @@ Result<Blocks> FindBlocks(std::string_view text) {
       continue;
     }
     Block& block = found.blocks.back();
-    block.text = {block.text.begin(), lines.rest().begin()};
+    block.text = {block.text.begin(), rest.begin()};
     if (property.name == "END") depth -= 1;
     if (depth == 1) KeepFirst(kIdentifying, std::move(property), &block.head);
   }
@@ -153,32 +123,12 @@ Result<Blocks> FindBlocks(std::string_view text) {
 }
 
 Result<Component> ReadBlock(const Block& block) {
-  // Quoted-printable takes up to three times the bytes.
-  if (block.text.size() > 3 * kObjectBytesMax) return Error(Errc::kLimit, "it is larger than 1 MiB");
-  std::vector<Component> open(1);
-  bool is_in_extension = false;
-  for (LineReader lines(block.text, block.line); !lines.rest().empty();) {
-    const std::uint32_t number = lines.next_line();
-    const std::string line = lines.Take();
-    std::optional<Property> property = ParseLine(line);
-    if (!property && TakeStrayLine(line, &open.back(), &is_in_extension)) continue;
-    if (!property) return Error(Errc::kInvalid, fmt::format("line {} is not of the form NAME:value", number));
-    is_in_extension = false;
-    if (property->name == "BEGIN") {
-      if (open.size() == kDepthMax) return Error(Errc::kLimit, "its components are nested too deeply");
-      open.push_back({std::move(property->value), {}, {}});
-    } else if (property->name == "END") {
-      if (open.size() == 1 || property->value != open.back().name) break;
-      open[open.size() - 2].components.push_back(std::move(open.back()));
-      open.pop_back();
-    } else {
-      Decode(&*property);
-      open.back().properties.push_back(*std::move(property));
-    }
-  }
-  if (open.front().components.empty())
-    return Error(Errc::kInvalid, "its BEGIN or END is missing; is the file cut off?");
-  return std::move(open.front().components.front());
+  constexpr std::size_t kBytesMax = 3 * kObjectBytesMax;  // Quoted-printable takes up to three times the bytes.
+  if (block.text.size() > kBytesMax) return Error(Errc::kLimit, "it is larger than 1 MiB");
+  const ParseOptions options{.bytes_max = kBytesMax, .first_line = block.line, .take_line = TakeLineOfFile};
+  ASSIGN_OR_RETURN(Component component, Parse(block.text, options));
+  DecodeAll(&component);
+  return component;
 }
 
 std::string DecodeText(std::string_view bytes, std::string_view charset) {

@@ -30,7 +30,7 @@ struct Blocks {
 // Errors: kLimit (kFileItemsMax).
 base::Result<Blocks> FindBlocks(std::string_view text);
 
-// Unlike Parse(), it also reads the quoted-printable, the charsets and the base64 of vCard 2.1, and returns UTF-8.
+// As Parse(), but it also reads the quoted-printable and the charsets of vCard 2.1, and returns UTF-8.
 // Errors: kInvalid, kLimit.
 base::Result<Component> ReadBlock(const Block& block);
 

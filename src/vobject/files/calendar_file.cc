@@ -156,18 +156,30 @@ Result<Component> MakeObject(const CalendarFile& file, const std::vector<const B
   return object;
 }
 
-int SequenceOf(const Block& block) {
-  return base::ParseNumber<int>(block.head.Value("SEQUENCE")).value_or(0);
+// Of two versions of an instance, the greater one counts (RFC 5546 §2.1.5).
+std::pair<int, Time> SequenceAndStampOf(const Component& event) {
+  return {base::ParseNumber<int>(event.Value("SEQUENCE")).value_or(0),
+          ParseUtc(event.Value("DTSTAMP")).value_or(Time())};
+}
+
+// Overrides have versions of their own, which say nothing about the series.
+std::optional<std::pair<int, Time>> VersionOfSeries(std::string_view object) {
+  const Component calendar = Parse(object).value_or(Component());
+  for (const Component& event : calendar.components) {
+    if (IsEventOrTask(event) && event.Find("RECURRENCE-ID") == nullptr) return SequenceAndStampOf(event);
+  }
+  return std::nullopt;
 }
 
 // The blocks of one object, by their RECURRENCE-ID, so the series comes first.
 using Instances = std::map<std::string_view, const Block*>;
 
-// Of two versions of an instance the one with the higher SEQUENCE counts (RFC 5546 §2.1.5). Errors: kInvalid.
+// Keeps the newer version of an instance. Errors: kInvalid (two that differ are equally new).
 Result<> AddInstance(const Block& block, Instances* instances) {
   const Block*& known = (*instances)[block.head.Value("RECURRENCE-ID")];
-  if (known == nullptr || SequenceOf(block) > SequenceOf(*known)) known = &block;
-  if (SequenceOf(block) < SequenceOf(*known) || mail::Trim(block.text) == mail::Trim(known->text)) return {};
+  const auto version = SequenceAndStampOf(block.head);
+  if (known == nullptr || version > SequenceAndStampOf(known->head)) known = &block;
+  if (version < SequenceAndStampOf(known->head) || mail::Trim(block.text) == mail::Trim(known->text)) return {};
   return RepeatsUid(known->line);
 }
 
@@ -202,6 +214,11 @@ Result<FileContents> ReadCalendarFile(Blocks found, const CalendarHints& hints) 
     contents.items.push_back({blocks.front()->line, [file, blocks] { return MakeObject(*file, blocks); }});
   }
   return contents;
+}
+
+bool IsOlderVersion(std::string_view object, std::string_view other) {
+  const auto version = VersionOfSeries(object);
+  return version.has_value() && version < VersionOfSeries(other);
 }
 
 }  // namespace vobject

@@ -21,6 +21,7 @@
 #include "mail/text/typed_text.h"
 #include "vobject/files/blocks.h"
 #include "vobject/files/card_file.h"
+#include "vobject/files/google_columns.h"
 
 namespace vobject {
 namespace {
@@ -31,29 +32,33 @@ using base::Result;
 
 struct Column {
   std::string_view headings;  // Separated by '|'. Case, spaces and punctuation do not count.
-  std::string_view property;  // Empty: Outlook fills the column by itself, and it is dropped.
+  std::string_view property;  // Empty: the program fills the column by itself, and it is dropped.
   std::string_view types{};   // Separated by ','.
   int part = -1;              // Of a structured value. Several columns of one part become its lines.
 };
 
+// Thunderbird has a column for each number of a birthday. They become this property, and then BDAY.
+constexpr std::string_view kBirthParts = "X-BIRTH-PARTS";
+
 // French has "Titre" twice, first for the name and then for the job, so a heading takes the first row that is free.
 // clang-format off
 constexpr Column kColumns[] = {
-    {"Last Name|Nachname|Nom", "N", "", 0},
-    {"First Name|Vorname|Prénom", "N", "", 1},
-    {"Middle Name|Weitere Vornamen|Deuxième prénom", "N", "", 2},
-    {"Title|Anrede|Titre", "N", "", 3},
-    {"Suffix|Suffixe", "N", "", 4},
+    {"Last Name|Family Name|Nachname|Nom", "N", "", 0},
+    {"First Name|Given Name|Vorname|Prénom", "N", "", 1},
+    {"Middle Name|Additional Name|Weitere Vornamen|Deuxième prénom", "N", "", 2},
+    {"Title|Name Prefix|Anrede|Titre", "N", "", 3},
+    {"Suffix|Name Suffix|Suffixe", "N", "", 4},
+    {"Display Name|Name", "FN"},
     {"Nickname|Spitzname|Surnom", "NICKNAME"},
-    {"Company|Firma|Société", "ORG", "", 0},
-    {"Department|Abteilung|Service", "ORG", "", 1},
-    {"Job Title|Position|Titre", "TITLE"},
+    {"Company|Organization|Organization Name|Organization 1 - Name|Firma|Société", "ORG", "", 0},
+    {"Department|Organization Department|Organization 1 - Department|Abteilung|Service", "ORG", "", 1},
+    {"Job Title|Organization Title|Organization 1 - Title|Position|Titre", "TITLE"},
     {"Profession|Beruf", "ROLE"},
-    {"E-mail Address|E-mail|E-Mail-Adresse|Adresse de messagerie", "EMAIL", "INTERNET,PREF"},
-    {"E-mail 2 Address|E-Mail 2: Adresse|Adresse de messagerie 2", "EMAIL", "INTERNET"},
+    {"E-mail Address|E-mail|Primary Email|E-Mail-Adresse|Adresse de messagerie", "EMAIL", "INTERNET,PREF"},
+    {"E-mail 2 Address|Secondary Email|E-Mail 2: Adresse|Adresse de messagerie 2", "EMAIL", "INTERNET"},
     {"E-mail 3 Address|E-Mail 3: Adresse|Adresse de messagerie 3", "EMAIL", "INTERNET"},
-    {"Mobile Phone|Mobiltelefon|Tél. mobile", "TEL", "CELL"},
-    {"Business Phone|Telefon geschäftlich|Téléphone (bureau)", "TEL", "WORK"},
+    {"Mobile Phone|Mobile Number|Mobiltelefon|Tél. mobile", "TEL", "CELL"},
+    {"Business Phone|Work Phone|Telefon geschäftlich|Téléphone (bureau)", "TEL", "WORK"},
     {"Business Phone 2|Telefon geschäftlich 2|Téléphone 2 (bureau)", "TEL", "WORK"},
     {"Company Main Phone|Telefon Firma|Téléphone société", "TEL", "WORK"},
     {"Home Phone|Telefon privat|Téléphone (domicile)", "TEL", "HOME"},
@@ -61,25 +66,25 @@ constexpr Column kColumns[] = {
     {"Primary Phone|Haupttelefon|Téléphone principal", "TEL", "PREF"},
     {"Other Phone|Weiteres Telefon|Téléphone (autre)", "TEL", "VOICE"},
     {"Car Phone|Autotelefon|Téléphone (voiture)", "TEL", "CAR"},
-    {"Pager|Récepteur de radiomessagerie", "TEL", "PAGER"},
+    {"Pager|Pager Number|Récepteur de radiomessagerie", "TEL", "PAGER"},
     {"Business Fax|Fax geschäftlich|Télécopie (bureau)", "TEL", "WORK,FAX"},
     {"Home Fax|Fax privat|Télécopie (domicile)", "TEL", "HOME,FAX"},
-    {"Other Fax|Weiteres Fax|Télécopie (autre)", "TEL", "FAX"},
+    {"Other Fax|Fax Number|Weiteres Fax|Télécopie (autre)", "TEL", "FAX"},
     {"Business Address PO Box|Postfach geschäftlich|B.P. professionnelle", "ADR", "WORK", 0},
-    {"Business Street|Straße geschäftlich|Rue (bureau)", "ADR", "WORK", 2},
-    {"Business Street 2|Straße geschäftlich 2|Rue (bureau) 2", "ADR", "WORK", 2},
+    {"Business Street|Work Address|Straße geschäftlich|Rue (bureau)", "ADR", "WORK", 2},
+    {"Business Street 2|Work Address 2|Straße geschäftlich 2|Rue (bureau) 2", "ADR", "WORK", 2},
     {"Business Street 3|Straße geschäftlich 3|Rue (bureau) 3", "ADR", "WORK", 2},
-    {"Business City|Ort geschäftlich|Ville (bureau)", "ADR", "WORK", 3},
-    {"Business State|Region geschäftlich|Dép/Région (bureau)", "ADR", "WORK", 4},
-    {"Business Postal Code|Postleitzahl geschäftlich|Code postal (bureau)", "ADR", "WORK", 5},
-    {"Business Country/Region|Business Country|Land/Region geschäftlich|Pays (bureau)|Pays/Région (bureau)", "ADR", "WORK", 6},
+    {"Business City|Work City|Ort geschäftlich|Ville (bureau)", "ADR", "WORK", 3},
+    {"Business State|Work State|Region geschäftlich|Dép/Région (bureau)", "ADR", "WORK", 4},
+    {"Business Postal Code|Work ZipCode|Postleitzahl geschäftlich|Code postal (bureau)", "ADR", "WORK", 5},
+    {"Business Country/Region|Business Country|Work Country|Land/Region geschäftlich|Pays (bureau)|Pays/Région (bureau)", "ADR", "WORK", 6},
     {"Home Address PO Box|Postfach privat|Boîte postale du domicile", "ADR", "HOME", 0},
-    {"Home Street|Straße privat|Rue (domicile)", "ADR", "HOME", 2},
-    {"Home Street 2|Straße privat 2|Rue (domicile) 2", "ADR", "HOME", 2},
+    {"Home Street|Home Address|Straße privat|Rue (domicile)", "ADR", "HOME", 2},
+    {"Home Street 2|Home Address 2|Straße privat 2|Rue (domicile) 2", "ADR", "HOME", 2},
     {"Home Street 3|Straße privat 3|Rue (domicile) 3", "ADR", "HOME", 2},
     {"Home City|Ort privat|Ville (domicile)", "ADR", "HOME", 3},
     {"Home State|Bundesland/Kanton privat|Dép/Région (domicile)", "ADR", "HOME", 4},
-    {"Home Postal Code|Postleitzahl privat|Code postal (domicile)", "ADR", "HOME", 5},
+    {"Home Postal Code|Home ZipCode|Postleitzahl privat|Code postal (domicile)", "ADR", "HOME", 5},
     {"Home Country/Region|Home Country|Land/Region privat|Pays (domicile)|Pays/Région (domicile)", "ADR", "HOME", 6},
     {"Other Address PO Box|Weiteres Postfach|Autre boîte postale", "ADR", "POSTAL", 0},
     {"Other Street|Weitere Straße|Rue (autre)", "ADR", "POSTAL", 2},
@@ -87,8 +92,12 @@ constexpr Column kColumns[] = {
     {"Other State|Weiteres/r Bundesland/Kanton|Dép/Région (autre)", "ADR", "POSTAL", 4},
     {"Other Postal Code|Weitere Postleitzahl|Code postal (autre)", "ADR", "POSTAL", 5},
     {"Other Country/Region|Other Country|Weiteres/e Land/Region|Pays (autre)|Pays/Région (autre)", "ADR", "POSTAL", 6},
-    {"Web Page|Webseite|Page Web", "URL"},
+    {"Web Page|Web Page 1|Webseite|Page Web", "URL"},
+    {"Web Page 2", "URL"},
     {"Birthday|Geburtstag|Anniversaire", "BDAY"},
+    {"Birth Year", kBirthParts, "", 0},
+    {"Birth Month", kBirthParts, "", 1},
+    {"Birth Day", kBirthParts, "", 2},
     {"Anniversary|Jahrestag|Anniversaire de mariage ou fête", "X-ANNIVERSARY"},
     {"Categories|Kategorien|Catégories", "CATEGORIES"},
     {"Notes|Notizen", "NOTE"},
@@ -111,8 +120,8 @@ std::string HeadingKey(std::string_view heading) {
   return key;
 }
 
-// Errors: kNotFound (it is no row of headings), kInvalid.
-Result<Table> ReadHeadings(const mail::CsvRow& row) {
+// Returns nothing if it is no row of headings.
+std::optional<Table> ReadHeadings(const mail::CsvRow& row) {
   static const std::multimap<std::string, const Column*> kByHeading = [] {
     std::multimap<std::string, const Column*> all;
     for (const Column& column : kColumns) {
@@ -120,12 +129,12 @@ Result<Table> ReadHeadings(const mail::CsvRow& row) {
     }
     return all;
   }();
+  // "Home Address" is the street for Thunderbird, and the whole address in a file that has a column for the street.
+  const bool has_street = std::ranges::count(row.cells, std::string("homestreet"), HeadingKey) > 0;
   Table table;
   for (const std::string& cell : row.cells) {
     const std::string key = HeadingKey(table.headings.emplace_back(mail::Trim(cell)));
-    if (key == "email1value" || key == "phone1value")
-      return Error(Errc::kInvalid, "it is Google's CSV; export the contacts as vCard or as Outlook CSV");
-    const auto [first, last] = kByHeading.equal_range(key);
+    const auto [first, last] = kByHeading.equal_range(has_street && key == "homeaddress" ? std::string() : key);
     const auto free = std::find_if(first, last, [&](const auto& known) {
       return known.second->property.empty() || std::ranges::count(table.columns, known.second) == 0;
     });
@@ -134,7 +143,7 @@ Result<Table> ReadHeadings(const mail::CsvRow& row) {
   const auto names_contact = [](const Column* column) {
     return column != nullptr && (column == &kColumns[0] || column == &kColumns[1] || column->property == "EMAIL");
   };
-  if (std::ranges::none_of(table.columns, names_contact)) return Error(Errc::kNotFound, "no headings");
+  if (std::ranges::none_of(table.columns, names_contact)) return std::nullopt;
   return table;
 }
 
@@ -150,9 +159,19 @@ std::array<int, 3> NumbersOfDate(std::string_view text) {
   return numbers;
 }
 
+// Without a year, it returns the form of RFC 6350 §4.3.1 that clients also read in vCard 3.0.
+std::optional<std::string> FormatCardDate(std::optional<int> year, int month, int day) {
+  const int checked_year = year.value_or(2000);  // A leap year.
+  if (checked_year < 1000 || checked_year > 9999 || month < 1 || month > 12 || day < 1 || day > 31) return std::nullopt;
+  if (!(std::chrono::year(checked_year) / month / day).ok()) return std::nullopt;
+  return fmt::format("{}-{:02}-{:02}", year ? std::to_string(*year) : "-", month, day);
+}
+
 // Outlook writes dates as Windows shows them, so only the file's other dates can tell what 2/3/1970 means.
 std::optional<std::string> ReadDate(const Table& table, std::string_view text) {
+  const bool lacks_year = base::TakePrefix(&text, "--");
   auto [day, month, year] = NumbersOfDate(text);
+  if (lacks_year) return FormatCardDate(std::nullopt, day, month);
   if (day > 31) {
     std::swap(day, year);
   } else if (month > 12 || (day <= 12 && !text.contains('.') && table.has_month_first && !table.has_day_first)) {
@@ -160,9 +179,7 @@ std::optional<std::string> ReadDate(const Table& table, std::string_view text) {
   } else if (day <= 12 && day != month && !text.contains('.') && table.has_month_first == table.has_day_first) {
     return std::nullopt;
   }
-  if (year < 1000 || year > 9999 || month < 1 || month > 12 || day < 1 || day > 31) return std::nullopt;
-  if (!(std::chrono::year(year) / month / day).ok()) return std::nullopt;
-  return fmt::format("{}-{:02}-{:02}", year, month, day);
+  return FormatCardDate(year, month, day);
 }
 
 // Outlook writes 0/0/00 for a date that is not set.
@@ -208,11 +225,26 @@ Component CardOf(const std::map<const Column*, std::string>& values) {
   return card;
 }
 
+void JoinBirthday(Component* card, std::vector<std::string>* notes) {
+  std::string text = card->Text(kBirthParts);
+  if (text.empty()) return;
+  card->Remove(kBirthParts);
+  std::ranges::replace(text, ';', '-');
+  const auto [year, month, day] = NumbersOfDate(text);
+  const std::optional<int> known_year = text.starts_with('-') ? std::nullopt : std::optional(year);
+  if (const std::optional<std::string> date = FormatCardDate(known_year, month, day)) {
+    card->Set("BDAY", *date);
+  } else {
+    notes->push_back("Birthday: " + text);
+  }
+}
+
 Result<Component> MakeCardOfRow(const Table& table, const mail::CsvRow& row) {
   if (row.cells.size() > table.columns.size())
     return Error(Errc::kInvalid, "it has more cells than there are headings; is a separator not in quotes?");
   std::map<const Column*, std::string> values;
   std::vector<std::string> notes;
+  GoogleColumns google;
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
     const Column* const column = table.columns[i];
     const std::string_view cell = mail::Trim(row.cells[i]);
@@ -221,11 +253,13 @@ Result<Component> MakeCardOfRow(const Table& table, const mail::CsvRow& row) {
       notes.emplace(notes.begin(), cell);
     } else if (std::optional<std::string> value = column != nullptr ? ValueOf(table, *column, cell) : std::nullopt) {
       values[column] = *std::move(value);
-    } else {
+    } else if (!google.Take(table.headings[i], cell)) {
       notes.push_back(fmt::format("{}: {}", base::CutText(table.headings[i], 100), cell));
     }
   }
   Component card = CardOf(values);
+  JoinBirthday(&card, &notes);
+  google.AddTo(&card);
   if (!notes.empty()) card.Add("NOTE", EscapeText(fmt::format("{}", fmt::join(notes, "\n"))));
   card = CompleteCard(std::move(card));
   if (card.Value("FN").empty()) return Error(Errc::kInvalid, "it has no name, company, address or number");
@@ -287,13 +321,12 @@ Result<FileContents> ReadContactsCsv(std::string_view text) {
   std::string_view rest = decoded;
   for (std::uint32_t skipped = 0; skipped <= kTitleLinesMax; ++skipped, base::TakeUntil(&rest, '\n')) {
     mail::CsvReader reader(rest, mail::CsvReader::Comments::kNone);
-    Result<Table> table = ReadHeadings(reader.Next().value_or(std::nullopt).value_or(mail::CsvRow()));
+    std::optional<Table> table = ReadHeadings(reader.Next().value_or(std::nullopt).value_or(mail::CsvRow()));
     if (table) return ReadRows(*std::move(table), reader, skipped);
-    if (table.error().code() != Errc::kNotFound) return std::move(table).error();
   }
   return Error(Errc::kInvalid,
                "it does not begin with BEGIN:VCALENDAR or BEGIN:VCARD, nor with the headings of Outlook's contacts in "
-               "English, German or French, such as \"Last Name\"");
+               "English, German or French, or of Google's or Thunderbird's in English, such as \"Last Name\"");
 }
 
 }  // namespace vobject

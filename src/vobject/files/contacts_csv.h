@@ -1,4 +1,5 @@
-// Turns the CSV file in which Outlook exports contacts into vCards. Its headings may be English, German or French.
+// Turns the CSV file in which Outlook, Google Contacts or Thunderbird exports contacts into vCards. Outlook's headings
+// may also be German or French.
 #pragma once
 
 #include <string_view>
@@ -9,7 +10,7 @@
 namespace vobject {
 
 // A cell for which vCard has no property goes into the note, with its heading. Lines end with LF.
-// Errors: kInvalid (no row near the top has Outlook's headings, or a quote is not closed), kLimit.
+// Errors: kInvalid (no row near the top has such headings, or a quote is not closed), kLimit.
 base::Result<FileContents> ReadContactsCsv(std::string_view text);
 
 }  // namespace vobject

@@ -48,6 +48,15 @@ Result<ValidObject> Validate(std::string bytes, bool is_card) {
   return ValidObject{.bytes = std::move(bytes), .summary = std::move(object->summary)};
 }
 
+Result<ValidObject> Mend(std::string bytes, bool is_card) {
+  ASSIGN_OR_RETURN(const ImportFile file, ImportFile::Open(std::move(bytes)));
+  if (file.size() != 1 || file.contents().has_cards != is_card)
+    return Error(Errc::kInvalid, is_card ? "it is not one card" : "it is not one event or task");
+  // A text that is cut off may have lost the exceptions of its series.
+  if (!file.contents().warnings.empty()) return Error(Errc::kInvalid, file.contents().warnings.front());
+  return file.Read(0);
+}
+
 Result<ImportFile> ImportFile::Open(std::string bytes, const CalendarHints& hints) {
   ImportFile file;
   file.text_ = std::make_unique<const std::string>(mail::LabelledTextOfFile(std::move(bytes)));

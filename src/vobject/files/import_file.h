@@ -1,4 +1,4 @@
-// ImportFile: an .ics file, a .vcf file or Outlook's CSV of contacts, as objects that a collection can store.
+// ImportFile: an .ics file, a .vcf file or a CSV file of contacts, as objects that a collection can store.
 // docs/reference/calendars.md, "Import, export and migration"
 #pragma once
 
@@ -24,6 +24,10 @@ struct ValidObject {
 
 // Errors: kInvalid, with the message of the Refusal.
 base::Result<ValidObject> Validate(std::string bytes, bool is_card);
+
+// Reads one object that Validate() refuses as if it were a file, which mends line breaks, charsets, control characters,
+// a METHOD and a missing UID. Errors: kInvalid, kLimit.
+base::Result<ValidObject> Mend(std::string bytes, bool is_card);
 
 // What the person who imports knows, and a calendar's file may not say.
 struct CalendarHints {

@@ -76,6 +76,13 @@ constexpr std::string_view kOutlookSample =
     "Notes,Categories\r\nAnn,Lee,\"Lee, Inc.\",ann@example.org,1 Main St,Flat 2,Leeds,2/3/1970,0/0/00,Unspecified,Sam,"
     "\"One\r\nTwo\",Work;VIP\r\n#1,Taxi,,/o=Exchange/cn=taxi,,,,12/24/1980\r\n";
 
+constexpr std::string_view kGoogleSample =
+    "First Name,Last Name,Organization Name,Birthday,Labels,E-mail 1 - Label,E-mail 1 - Value,Phone 1 - Label,"
+    "Phone 1 - Value,Phone 2 - Label,Phone 2 - Value,Address 1 - Label,Address 1 - Formatted,Address 1 - Street,"
+    "Address 1 - City,Address 2 - Formatted,Relation 1 - Value\r\n"
+    "Ida,Berg,Mill,--03-07,* myContacts ::: Club,* Work,ida@far.test ::: berg@far.test,Mobile,+1 555 0100,Boat,"
+    "+1 555 0101,Home,\"1 Main St\nLeeds\",1 Main St,Leeds,By the lake,Sam\r\n";
+
 TEST(CalendarFile, GivesOneObjectForEachUidWithOnlyItsZones) {
   EXPECT_EQ(ImportFile::Open(TakeoutSample())->contents().name, "Team, Berlin");
   const std::vector<std::string> items = Imported(TakeoutSample());
@@ -115,7 +122,7 @@ TEST(CalendarFile, MendsOrNamesTheFaultOfOneItem) {
       {EventWith("UID:x\nDTSTART:20270104\nSUMMARY:Caf\xe9 \x80\n"), "SUMMARY:Café €"},
       {EventWith("UID:x\nDTSTART:20270104\nSUMMARY:\xc3\n \xa9\n"), "SUMMARY:é"},
       {EventWith("UID:x\nX-APPLE-STRUCTURED-LOCATION;X-ADDRESS=\"a\nb c\":geo:1,2\nDTSTART:20270104\n"),
-       "DTSTART;VALUE=DATE"},
+       "X-ADDRESS=a^nb c:geo:1,2"},
       {EventWith("UID:x\nDTSTART;TZID=Mars:20270104T090000\n"), "line 3: its time zone \"Mars\" is unknown"},
       {EventWith("UID:x\nDTSTART:20270104\nRRULE FREQ=DAILY\n"), "line 3: line 6 is not of the form NAME:value"},
       {"BEGIN:VEVENT\nUID:x\nDTSTART:20270104\n", "line 3: its BEGIN or END is missing"},
@@ -136,6 +143,15 @@ TEST(CalendarFile, TakesTheHighestSequenceAndNamesAnotherEventWithTheSameUid) {
               ElementsAre(HasLines("SUMMARY:c")));
   EXPECT_THAT(Imported(CalendarWith(version(0, "a") + version(0, "b"))),
               ElementsAre(HasSubstr("line 9: it has the UID of the item in line 3"), HasLines("SUMMARY:a")));
+}
+
+TEST(CalendarFile, TakesTheLaterStampOfEqualSequences) {
+  const auto version = [](int sequence, int month) {
+    return EventWith(fmt::format("UID:x\nDTSTAMP:2026{1}12T100000Z\nDTSTART:20270104\nSEQUENCE:{0}\nSUMMARY:{1}\n",
+                                 sequence, month));
+  };
+  EXPECT_THAT(Imported(CalendarWith(version(1, 10) + version(1, 11) + version(1, 10) + version(0, 12))),
+              ElementsAre(HasLines("SUMMARY:11")));
 }
 
 TEST(CalendarFile, WarnsIfItEndsEarly) {
@@ -201,6 +217,32 @@ TEST(CardFile, KeepsVersion4AndApplesGroupsAndMendsReadpst) {
                   HasLines("VERSION:3.0", "FN:Cy", "X-ASSISTANT:Di", "TEL;TYPE=X-ASSISTANT:2")));
 }
 
+TEST(CardFile, KeepsANameWithARawLineBreak) {
+  EXPECT_THAT(Imported("BEGIN:VCARD\r\nVERSION:3.0\r\nFN:Ola Nord\n\nLund\r\nTEL:1\r\nEND:VCARD\r\n"),
+              ElementsAre(HasLines("FN:Ola Nord\\n\\nLund", "TEL:1")));
+}
+
+TEST(ContactsCsv, ReadsGooglesLabelsAndSeveralValuesInACell) {
+  const std::vector<std::string> cards = Imported(std::string(kGoogleSample));
+  ASSERT_THAT(cards, SizeIs(1));
+  EXPECT_THAT(cards[0], HasLines("FN:Ida Berg", "ORG:Mill", "BDAY:--03-07", "CATEGORIES:Club",
+                                 "EMAIL;TYPE=WORK,PREF:ida@far.test", "EMAIL;TYPE=WORK,PREF:berg@far.test",
+                                 "TEL;TYPE=CELL:+1 555 0100", "ADR;TYPE=HOME:;;1 Main St;Leeds;;;",
+                                 "ADR:;;By the lake;;;;", "NOTE:Relation 1 - Value: Sam"));
+  EXPECT_THAT(cards[0], AllOf(HasSubstr(".X-ABLABEL:Boat\r\n"), HasSubstr(".TEL:+1 555 0101\r\n")));
+}
+
+TEST(ContactsCsv, ReadsThunderbirdsColumns) {
+  EXPECT_THAT(Imported("First Name,Display Name,Primary Email,Mobile Number,Home Address,Home ZipCode,Birth Year,"
+                       "Birth Month,Birth Day\nIda,Dr Berg,ida@far.test,1,1 Main St,LS1,1970,3,7\nOla,,,,,,,12,24\n"
+                       "Per,,,,,,1980,,\n"),
+              ElementsAre(HasLines("FN:Dr Berg", "EMAIL;TYPE=INTERNET,PREF:ida@far.test", "TEL;TYPE=CELL:1",
+                                   "ADR;TYPE=HOME:;;1 Main St;;;LS1;", "BDAY:1970-03-07"),
+                          HasLines("BDAY:--12-24"), HasLines("NOTE:Birthday: 1980")));
+  EXPECT_THAT(Imported("First Name,Home Address,Home Street\nIda,Main St Leeds,Main St\n"),
+              ElementsAre(HasLines("ADR;TYPE=HOME:;;Main St;;;;", "NOTE:Home Address: Main St Leeds")));
+}
+
 TEST(ContactsCsv, KeepsEveryCellThatOutlookHasNotFilledByItself) {
   EXPECT_THAT(
       Imported(std::string(kOutlookSample)),
@@ -235,7 +277,6 @@ TEST(ImportFile, SaysWhyItCannotBeRead) {
       {"", "does not begin with BEGIN:VCALENDAR"},
       {"PK\3\4abc", "unpack it"},
       {"Subject,Start Date\nLunch,1/1/2027\n", "headings of Outlook's contacts"},
-      {"First Name,E-mail 1 - Value\n", "Google's CSV"},
       {"Last Name,Notes\nLee,\"open\n", "line 2: a quote is not closed"},
       {"Last Name,Notes\nLee,a,b\n", "line 2: it has more cells"},
       {"BEGIN:VCALENDAR\nVERSION:1.0\nEND:VCALENDAR\n", "vCalendar 1.0"},
@@ -270,12 +311,13 @@ TEST(FileWriter, KeepsTwoZonesOfOneNameApart) {
 
 // The commands rely on this when they send the objects of a large file in batches.
 TEST(ImportFile, GivesObjectsThatImportAsThemselvesWhateverTheDamage) {
-  const std::string samples[] = {TakeoutSample(), std::string(kPhoneSample), std::string(kOutlookSample)};
+  const std::string samples[] = {TakeoutSample(), std::string(kPhoneSample), std::string(kOutlookSample),
+                                 std::string(kGoogleSample)};
   std::size_t checked = 0;
   base::Seeds seeds(1500);
   for (std::uint64_t seed = 0; seeds.Next(seed);) {
     base::Random random(seed);
-    std::string file = samples[seed % 3];
+    std::string file = samples[seed % std::size(samples)];
     for (int damage = 0; damage < 3; ++damage) {
       const std::string piece = file.substr(random.Below(file.size()), random.Below(12));
       file.replace(random.Below(file.size()), random.Below(4), piece);

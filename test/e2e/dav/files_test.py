@@ -31,13 +31,13 @@ class FilesTest(DavCase):
     def test_the_commands_import_once_invite_nobody_and_export_with_an_audit_entry(self) -> None:
         self.start()
         os.mkdir(os.path.join(self.folder, "Takeout"))
-        self.file("Takeout/main.ics", titled(ALICE, MEETING + event("bad", "no colon")))
+        self.file("Takeout/main.ics", titled(ALICE, MEETING + event("bad", "PRIORITY:1", "no colon")))
         self.file("Takeout/club.ics", titled("Club", b"".join(event(f"c{number}") for number in range(60))))
         folder = os.path.dirname(self.file("Takeout/contacts.csv", CONTACTS))
         self.assertEqual(self.counts(1, "import", ALICE, folder, "--dry-run"), {"added": 62, "failed": 1})
         self.assertEqual(self.dav().etags(), {})
         self.assertEqual(self.counts(1, "import", ALICE, folder), {"added": 62, "failed": 1})
-        self.assertIn("main.ics: line 21: line 27 is not", self.warnings)
+        self.assertIn("main.ics: line 21: line 28 is not", self.warnings)
         self.assertEqual(self.counts(1, "import", ALICE, folder), {"unchanged": 62, "failed": 1})
         self.assertEqual((len(self.dav().etags()), len(self.dav().collections())), (1, 2))
 

@@ -59,7 +59,8 @@ Result<> CollectionFileImport::Report() {
   if (counts_.failed > 0) call_->exit_code = kExitFailed;
   std::string text = fmt::format("{}{} added, {} changed, {} there already", call_->Flag("dry_run") ? "dry run: " : "",
                                  counts_.added, counts_.changed, counts_.unchanged);
-  if (counts_.kept > 0) text += fmt::format("; {} were changed here, and stay so without --replace", counts_.kept);
+  if (counts_.kept > 0)
+    text += fmt::format("; {} were changed here or are newer, and stay so without --replace", counts_.kept);
   if (counts_.failed > 0) text += fmt::format("; {} could not be imported", counts_.failed);
   return call_->Report({{"added", counts_.added},
                         {"changed", counts_.changed},

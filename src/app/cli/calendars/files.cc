@@ -113,7 +113,7 @@ constexpr std::string_view kFileImportFooter =
 
 Subcommand CalendarImportSubcommand() {
   using enum CommandOption::Kind;
-  return {"import", About("Import calendars and contacts from .ics, .vcf, Outlook's CSV or PST files"),
+  return {"import", About("Import calendars and contacts from .ics, .vcf, CSV or PST files"),
           {"alice@example.test Takeout/Calendar", "alice@example.test contacts.csv --into Customers"},
           ImportCalendarFiles, WithFileImportOptions({
               {"ADDRESS", "address", kText, "An existing account"},
