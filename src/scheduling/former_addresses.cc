@@ -16,14 +16,11 @@ namespace itip = vobject::itip;
 using async::Task;
 using base::Result;
 
-// An attendee's copy names the account. The organizer's own copy has caused messages, and none of them to the
-// organizer.
+// An attendee's copy names the account.
 store::AccountId AccountOfOrganizer(const vobject::Property& organizer, store::AccountId owner) {
   if (organizer.FindParameter(itip::kReceivedParameter) != nullptr)
     return accounts::AccountOfKey(organizer.ParameterValue(itip::kAccountParameter));
-  const bool has_invited =
-      organizer.FindParameter(itip::kSentParameter) != nullptr && organizer.FindParameter("SCHEDULE-STATUS") == nullptr;
-  return has_invited ? owner : store::AccountId();
+  return HasInvited(organizer) ? owner : store::AccountId();
 }
 
 // Returns the account that the meeting means by an address which no longer leads to it, or 0.
@@ -66,6 +63,13 @@ Task<Result<NewAddresses>> UpdateAddresses(const World* world, Roster* roster, s
   *meeting = itip::Meeting(std::move(calendar));
   CO_RETURN_IF_ERROR(co_await roster->Add(meeting->ListAddresses()));
   co_return found;
+}
+
+// The organizer's own copy has caused messages, and none of them to the organizer.
+bool HasInvited(const vobject::Property& organizer) {
+  return organizer.FindParameter(itip::kSentParameter) != nullptr &&
+         organizer.FindParameter(itip::kReceivedParameter) == nullptr &&
+         organizer.FindParameter("SCHEDULE-STATUS") == nullptr;
 }
 
 void ReplaceAddresses(const NewAddresses& addresses, vobject::Component* calendar) {

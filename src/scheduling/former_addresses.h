@@ -16,6 +16,9 @@ using NewAddresses = std::map<std::string, std::string, std::less<>>;  // By the
 async::Task<base::Result<NewAddresses>> UpdateAddresses(const World* world, Roster* roster, store::AccountId owner,
                                                         vobject::itip::Meeting* meeting);
 
+// Says whether this ORGANIZER is from the organizer's own copy of a meeting whose invitations have been sent.
+bool HasInvited(const vobject::Property& organizer);
+
 void ReplaceAddresses(const NewAddresses& addresses, vobject::Component* calendar);
 
 }  // namespace scheduling

@@ -22,6 +22,10 @@ Task<Result<Memory>> Memory::OfOrganizer(gateway::Client* mail, store::AccountId
   return Read(mail, account, "organizers", std::move(address));
 }
 
+Task<Result<Memory>> Memory::OfMove(gateway::Client* mail, store::AccountId account, std::string uid) {
+  return Read(mail, account, "moves", std::move(uid));
+}
+
 Task<Result<Memory>> Memory::OfBookings(gateway::Client* mail, store::AccountId account) {
   return Read(mail, account, "bookings", "");
 }

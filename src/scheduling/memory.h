@@ -46,6 +46,8 @@ class Memory {
                                                      std::string organizer);
   static async::Task<base::Result<Memory>> OfOrganizer(gateway::Client* mail, store::AccountId account,
                                                        std::string address);
+  // In the place of a floor, this one has the number of an account and a time (Move::Begin).
+  static async::Task<base::Result<Memory>> OfMove(gateway::Client* mail, store::AccountId account, std::string uid);
   // This one only serves to put the account's bookings in an order (OwnCalendars::Guard).
   static async::Task<base::Result<Memory>> OfBookings(gateway::Client* mail, store::AccountId account);
 

@@ -19,6 +19,7 @@ using base::Result;
 // A message may have only one instance, and so lack the CLASS. A CANCEL is made of the former version.
 bool IsOfPrivateMeeting(const itip::Outgoing& message, const collections::Edit& edit) {
   const bool is_put = !edit.puts.empty();
+  if (!is_put && edit.deletes.empty()) return false;
   if (is_put && edit.puts.front().summary.is_private) return true;
   const collections::ObjectPtr former = edit.index->Find(is_put ? edit.puts.front().name : edit.deletes.front());
   return former != nullptr && former->summary.is_private && !message.calendar.Has("METHOD", "REQUEST");

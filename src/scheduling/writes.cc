@@ -1,12 +1,14 @@
 #include "scheduling/writes.h"
 
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "accounts/profile.h"
 #include "scheduling/former_addresses.h"
 #include "scheduling/memory.h"
-#include "scheduling/own_calendars.h"
+#include "scheduling/move.h"
+#include "scheduling/room_privacy.h"
 #include "scheduling/roster.h"
 #include "scheduling/sending.h"
 
@@ -29,8 +31,8 @@ class CalendarWrite {
     uid_ = object.summary.uid;
     calendar_ = object.root;
     CO_RETURN_IF_ERROR(co_await Begin());
-    CO_RETURN_IF_ERROR(co_await MakeOwnerOrganizer());
-    ASSIGN_OR_CO_RETURN(MaybeRefused refused, co_await Schedule());
+    if (has_former()) ReplaceFormer();
+    ASSIGN_OR_CO_RETURN(MaybeRefused refused, co_await (is_new_with_organizer_ ? ScheduleArrival() : SchedulePut()));
     if (!refused) {
       ASSIGN_OR_CO_RETURN(refused, co_await CheckOtherObjects());
     }
@@ -44,7 +46,7 @@ class CalendarWrite {
     next.schedule_tag = is_scheduled_ ? etag : "";
     Stored stored{.etag = is_as_sent ? etag : "", .schedule_tag = next.schedule_tag};
     transaction_.edits.front().puts.push_back(std::move(next));
-    CO_RETURN_IF_ERROR(co_await CommitAndSend(world_, std::move(transaction_), std::move(sending_)));
+    CO_RETURN_IF_ERROR(co_await CommitPut());
     co_return stored;
   }
 
@@ -59,16 +61,91 @@ class CalendarWrite {
   }
 
  private:
+  bool has_former() const { return write_.former.object != nullptr; }
+  Move AsMove() { return {world_, &roster_, write_.user, owner_, uid_}; }
+
   Task<Result<>> ScheduleDeletion() {
     CO_RETURN_IF_ERROR(co_await Begin());
+    if (before_.organizer() == nullptr) co_return Result<>();
+    const Move move = AsMove();
+    if (!before_.IsOver(world_->Now())) {
+      ASSIGN_OR_CO_RETURN(std::optional<Move::Messages> of_move, co_await move.EndWithDeletion(&before_));
+      if (of_move) {
+        sending_.messages = *std::move(of_move);
+        co_return Result<>();
+      }
+    }
     CO_RETURN_IF_ERROR(co_await Schedule());
+    const bool cancels = !sending_.messages.empty() && sending_.messages.front().calendar.Has("METHOD", "CANCEL");
+    if (cancels) CO_RETURN_IF_ERROR(co_await move.Begin(&transaction_));
     co_return Result<>();
+  }
+
+  Task<Result<MaybeRefused>> SchedulePut() {
+    CO_RETURN_IF_ERROR(co_await MakeOwnerOrganizer());
+    co_return co_await Schedule();
+  }
+
+  // A meeting that gets a new name may be one step of a move from another account.
+  Task<Result<MaybeRefused>> ScheduleArrival() {
+    const Move move = AsMove();
+    if (!has_former()) {
+      const itip::Meeting sent(calendar_);
+      ASSIGN_OR_CO_RETURN(arrival_, co_await move.EndWithCopy(&sent));
+    }
+    if (arrival_) {
+      calendar_ = std::move(arrival_->calendar);
+      arrival_->sending.client_ip = write_.client_ip;
+      is_scheduled_ = true;
+      co_return std::nullopt;
+    }
+    CO_RETURN_IF_ERROR(co_await MakeOwnerOrganizer());
+    if (IsOrganizersCopyForGuest())
+      co_return Refused{"unique-scheduling-object-resource", "the meeting cannot be moved to one of its guests"};
+    ASSIGN_OR_CO_RETURN(MaybeRefused refused, co_await Schedule());
+    if (!refused && !is_scheduled_) CO_RETURN_IF_ERROR(co_await move.Begin(&transaction_));
+    co_return refused;
+  }
+
+  // Such a copy would pass for the guest's own, and the deletion that follows would cancel the meeting.
+  bool IsOrganizersCopyForGuest() const {
+    const itip::Meeting sent(calendar_);
+    const std::string organizer = itip::AddressOf(sent.organizer());
+    const itip::AddressTest is_own = roster_.IsOf(owner_.address);
+    if (organizer.empty() || is_own(organizer) || sent.FindAttendee(is_own) == nullptr) return false;
+    return HasInvited(*sent.organizer()) || roster_.IsOf(sending_.writer)(organizer);
+  }
+
+  void ReplaceFormer() {
+    const Located& former = write_.former;
+    if (former.calendar->mailbox().id != write_.calendar->mailbox().id)
+      transaction_.edits.push_back({.index = former.calendar});
+    transaction_.edits.back().deletes.push_back(former.object->name);
+    if (before_.organizer() == nullptr || roster_.OwnerOf(itip::AddressOf(before_.organizer())) == owner_.address)
+      return;
+    // A guest's client that answers a mail knows only the instances in that mail, and must not decline the others.
+    const itip::Meeting sent(calendar_);
+    const std::set<vobject::Time> excluded = sent.ExcludedDates();
+    for (const auto& [key, part] : before_.parts()) {
+      if (!sent.parts().contains(key) && !(key && excluded.contains(*key))) calendar_.components.push_back(part);
+    }
+  }
+
+  Task<Result<>> CommitPut() {
+    if (arrival_) {
+      CO_RETURN_IF_ERROR(co_await MaskForRooms(world_, &transaction_.edits.front(), &arrival_->sending.messages));
+    }
+    CO_RETURN_IF_ERROR(co_await CommitAndSend(world_, std::move(transaction_), std::move(sending_)));
+    if (!arrival_) co_return Result<>();
+    const Move move = AsMove();
+    co_return co_await move.Announce(*std::move(arrival_));
   }
 
   Task<Result<>> Begin() {
     gateway::Client* const mail = world_->mail();
     ASSIGN_OR_CO_RETURN(owner_, co_await mail->FindAccount(write_.calendar->account()));
-    Result<itip::Meeting> stored = co_await ReadMeeting(world_, {write_.calendar, write_.calendar->Find(write_.name)});
+    const Located named{write_.calendar, write_.calendar->Find(write_.name)};
+    Result<itip::Meeting> stored = co_await ReadMeeting(world_, has_former() ? write_.former : named);
     // A damaged object can be replaced and deleted.
     if (stored || stored.error().code() != Errc::kCorrupt) {
       ASSIGN_OR_CO_RETURN(before_, std::move(stored));
@@ -79,6 +156,7 @@ class CalendarWrite {
       ReplaceAddresses(renamed, &calendar_);
     }
     const itip::Meeting sent(calendar_);
+    is_new_with_organizer_ = named.object == nullptr && sent.organizer() != nullptr;
     if (before_.organizer() == nullptr && sent.organizer() == nullptr) co_return Result<>();
     CO_RETURN_IF_ERROR(co_await roster_.Add(sent.ListAddresses()));
     if (write_.user == owner_.id) co_return Result<>();
@@ -114,14 +192,15 @@ class CalendarWrite {
     if (after.organizer() == nullptr && before_.organizer() == nullptr) co_return std::nullopt;
     ASSIGN_OR_CO_RETURN(const Memory memory, co_await Memory::OfMeeting(world_->mail(), owner_.id, uid_, organizer));
     itip::ChangeContext context = roster_.ContextOf(owner_.address);
-    context.keeps_answers = write_.keeps_answers;
+    context.keeps_answers = write_.keeps_answers || has_former();
     context.sends_reply = write_.sends_reply;
     if (context.is_own(organizer)) context.floor = memory.floor();
     Result<itip::Plan> plan = PlanChange(before_, after, context);
     if (!plan && plan.error().code() == Errc::kDenied)
-      co_return Refused{"allowed-attendee-scheduling-object-change", plan.error().message()};
+      co_return Refused{"allowed-attendee-scheduling-object-change", plan.error().message(), true};
     if (!plan && plan.error().code() == Errc::kInvalid)
       co_return Refused{"same-organizer-in-all-components", plan.error().message()};
+    if (!plan && plan.error().code() == Errc::kLimit) co_return Refused{{}, plan.error().message()};
     CO_RETURN_IF_ERROR(plan);
     is_scheduled_ = plan->is_scheduled;
     if (plan->calendar) calendar_ = *std::move(plan->calendar);
@@ -136,8 +215,10 @@ class CalendarWrite {
     if (!is_new_meeting && !profile.is_room) co_return std::nullopt;
     ASSIGN_OR_CO_RETURN(const OwnCalendars calendars, co_await OwnCalendars::Open(world_, owner_.id, write_.calendar));
     calendars.Guard(&transaction_);
-    if (write_.calendar->Find(write_.name) == nullptr && calendars.FindByUid(uid_).object != nullptr)
-      co_return Refused{"unique-scheduling-object-resource", "another calendar of this account has the meeting"};
+    if (write_.calendar->Find(write_.name) == nullptr && !has_former() && calendars.FindByUid(uid_).object != nullptr) {
+      if (is_scheduled_) co_return base::Error(Errc::kExists, "another calendar has just got the meeting");
+      co_return Refused{"unique-scheduling-object-resource", "another calendar of this room has the event"};
+    }
     if (!profile.is_room) co_return std::nullopt;
     auto booked = itip::BookAsAnswered(itip::Meeting(calendar_), calendars.AsRoom(uid_, roster_.IsOf(owner_.address)));
     if (!booked) co_return Refused{{}, std::string(kRoomIsTaken)};
@@ -151,8 +232,10 @@ class CalendarWrite {
   store::Account owner_;
   std::string uid_;
   itip::Meeting before_;
-  vobject::Component calendar_;  // What will be stored. It is empty for a delete.
+  vobject::Component calendar_;         // What will be stored. It is empty for a delete.
+  bool is_new_with_organizer_ = false;  // The name is new, though the meeting need not be.
   bool is_scheduled_ = false;
+  std::optional<Move::Arrival> arrival_;
   collections::Transaction transaction_;
   Sending sending_;
 };

@@ -9,6 +9,7 @@
 #include <expected>
 #include <string>
 
+#include "scheduling/own_calendars.h"
 #include "scheduling/world.h"
 #include "vobject/object.h"
 
@@ -23,6 +24,8 @@ struct Write {
   bool keeps_answers = false;
   // Of a delete: false if it has "Schedule-Reply: F" (RFC 6638 §8.1).
   bool sends_reply = true;
+  // Of a put under a new name: the object of the same account whose next version it is. That one is deleted.
+  Located former{};
 };
 
 struct Stored {
@@ -31,9 +34,10 @@ struct Stored {
 };
 
 struct Refused {
-  // The name of a CalDAV precondition of RFC 6638 §3.2.4, for status 403. Empty: the room is taken, which is 409.
+  // The name of a CalDAV precondition of RFC 6638 §3.2.4. It is empty if none fits, as when the room is taken.
   std::string precondition;
   std::string message;
+  bool is_denied = false;  // Only the organizer has the right to this change.
 };
 
 // `object` is what vobject::ReadCalendarObject() has made of `bytes`.

@@ -13,6 +13,7 @@
 #include "net/http/target.h"
 #include "scheduling/calendar_removal.h"
 #include "scheduling/writes.h"
+#include "vobject/files/import_file.h"
 
 namespace dav {
 namespace {
@@ -62,26 +63,57 @@ Outcome<> CheckRight(const Resource& place, const vobject::Summary* next) {
   return failure;
 }
 
+// DAVx5 gives up an upload after status 409, but after a plain 403 it ends every later sync at that upload. RFC 4791
+// §1.3 allows both for a precondition.
+Failure AsConflict(Failure failure) {
+  failure.status = 409;
+  return failure;
+}
+
+Failure UidIsTakenBy(const Resource& other) {
+  return {409, "Each UID has one resource, and a resource keeps its UID.",
+          Element(other.has_cards() ? "R:no-uid-conflict" : "C:no-uid-conflict", Href(HrefOf(other.path)))};
+}
+
+Failure FailureOfScheduling(const scheduling::Refused& refused) {
+  Failure failure{409, refused.message};
+  if (!refused.precondition.empty()) failure.condition = Element("C:" + refused.precondition);
+  // Thunderbird takes 409 for a change by somebody else, and would offer to overwrite that.
+  if (refused.is_denied) {
+    failure.status = 403;
+    failure.condition += Element("D:need-privileges");
+  }
+  return failure;
+}
+
 // `leaving` is an object that the same transaction deletes, or null.
 Outcome<> CheckFits(const Resource& place, const vobject::Summary& next, const collections::Object* leaving = nullptr) {
   RETURN_IF_ERROR(collections::CheckName(place.path.object));
   const std::vector<std::string>& components = place.view->properties.components;
   if (!components.empty() &&
       std::ranges::count(components, next.kind == vobject::Kind::kTask ? "VTODO" : "VEVENT") == 0) {
-    return Violates("C:supported-calendar-component", "This calendar does not take that kind of component.");
+    return AsConflict(
+        Violates("C:supported-calendar-component", "This calendar does not take that kind of component."));
   }
   collections::ObjectPtr other = place.index->FindUidConflict(place.path.object, next.uid);
   if (other.get() == leaving && leaving != nullptr) other = place.object;
   if (other == nullptr) return {};
-  const std::string href = Href(HrefOf(MemberOf(place, other->name, other).path));
-  return Failure{403, "Each UID has one resource in a collection, and a resource keeps its UID.",
-                 Element(place.has_cards() ? "R:no-uid-conflict" : "C:no-uid-conflict", href)};
+  return UidIsTakenBy(MemberOf(place, other->name, other));
 }
 
 Outcome<vobject::Object> ParseFor(const Resource& place, std::string_view bytes) {
   auto object = place.has_cards() ? vobject::ReadCard(bytes) : vobject::ReadCalendarObject(bytes);
-  if (!object) return FailureOf(object.error(), place.has_cards());
+  if (!object) return AsConflict(FailureOf(object.error(), place.has_cards()));
   return *std::move(object);
+}
+
+Outcome<vobject::Object> ParseOrMend(const Resource& place, std::string* bytes) {
+  Outcome<vobject::Object> object = ParseFor(place, *bytes);
+  if (object) return object;
+  base::Result<vobject::ValidObject> mended = vobject::Mend(*bytes, place.has_cards());
+  if (!mended) return object;
+  *bytes = std::move(mended->bytes);
+  return ParseFor(place, *bytes);
 }
 
 // Apple's clients may name the user by the URL of the principal, which means nothing to the recipient of an invitation.
@@ -100,6 +132,36 @@ bool ReplacePrincipalUrls(const Call& call, vobject::Component* calendar) {
   return has_changed;
 }
 
+// Thunderbird marks an invitation that it takes from a mail as one that the client answers, and then leaves the answer
+// to the server all the same. Returns whether it has changed the calendar.
+bool TakeOverReplies(vobject::Component* calendar) {
+  if (!calendar->Value("PRODID").starts_with("-//Mozilla.org/")) return false;
+  bool has_changed = false;
+  for (vobject::Component& component : calendar->components) {
+    vobject::Property* const organizer = component.Find("ORGANIZER");
+    if (organizer == nullptr || !organizer->HasParameter("SCHEDULE-AGENT", "CLIENT")) continue;
+    organizer->RemoveParameter("SCHEDULE-AGENT");
+    has_changed = true;
+  }
+  return has_changed;
+}
+
+// Returns the object with another name that has the UID of a new one, or a resource without an object. Only a meeting
+// is looked for in the account's other calendars, since any other object may be in several.
+Task<Outcome<Resource>> FindFormerVersion(const Call* call, const Resource* place, const vobject::Object* next) {
+  if (place->object != nullptr) co_return Resource();
+  if (const collections::ObjectPtr twin = place->index->FindByUid(next->summary.uid))
+    co_return MemberOf(*place, twin->name, twin);
+  const auto has_organizer = [](const vobject::Component& one) { return one.Find("ORGANIZER") != nullptr; };
+  if (place->has_cards() || std::ranges::none_of(next->root.components, has_organizer)) co_return Resource();
+  ASSIGN_OR_CO_RETURN(const auto calendars, co_await scheduling::OwnCalendars::Open(
+                                                call->services->world, place->index->account(), place->index));
+  const scheduling::Located found = calendars.FindByUid(next->summary.uid);
+  if (found.object == nullptr) co_return Resource();
+  ASSIGN_OR_CO_RETURN(const Resource calendar, co_await FindCalendarOf(call, place, found.calendar));
+  co_return MemberOf(calendar, found.object->name, found.object);
+}
+
 scheduling::Write WriteTo(const Call& call, const Resource& place) {
   const http::Headers& headers = call.request.headers;
   return {.calendar = place.index,
@@ -110,38 +172,49 @@ scheduling::Write WriteTo(const Call& call, const Resource& place) {
           .sends_reply = !mail::EqualsIgnoreCase(headers.Get("Schedule-Reply"), "F")};
 }
 
-Task<Outcome<scheduling::Stored>> StoreCard(Call* call, const Resource* place, std::string bytes,
-                                            vobject::Object card) {
+// `former` is what FindFormerVersion() has returned.
+Task<Outcome<scheduling::Stored>> StoreCard(Call* call, const Resource* place, const Resource* former,
+                                            std::string bytes, vobject::Object card) {
   scheduling::Stored stored{.etag = collections::EtagOf(bytes), .schedule_tag = {}};
   collections::Edit edit{.index = place->index};
   edit.puts.push_back({place->path.object, std::move(bytes), std::move(card.summary)});
+  if (former->object != nullptr) edit.deletes.push_back(former->object->name);
   CO_RETURN_IF_ERROR(co_await call->access.collections()->Commit({.edits = {std::move(edit)}}));
   co_return stored;
 }
 
-Task<Outcome<scheduling::Stored>> StoreCalendarObject(Call* call, const Resource* place, std::string sent,
-                                                      vobject::Object object) {
-  const base::Result<std::string> old_bytes = co_await ReadStoredBytes(call, place);
+Task<Outcome<scheduling::Stored>> StoreCalendarObject(Call* call, const Resource* place, const Resource* former,
+                                                      std::string sent, vobject::Object object) {
+  const base::Result<std::string> old_bytes =
+      co_await ReadStoredBytes(call, former->object != nullptr ? former : place);
   if (!old_bytes && old_bytes.error().code() != base::Errc::kCorrupt) co_return old_bytes.error();
-  std::string bytes = ReplacePrincipalUrls(*call, &object.root) ? vobject::Write(object.root) : sent;
+  const bool had_urls = ReplacePrincipalUrls(*call, &object.root);
+  std::string bytes = TakeOverReplies(&object.root) || had_urls ? vobject::Write(object.root) : sent;
   ASSIGN_OR_CO_RETURN(bytes, place->view->Merge(old_bytes.value_or(""), std::move(bytes)));
   const bool is_as_sent = bytes == sent;
   if (!is_as_sent) {
     ASSIGN_OR_CO_RETURN(object, ParseFor(*place, bytes));
   }
-  ASSIGN_OR_CO_RETURN(auto stored, co_await scheduling::PutObject(call->services->world, WriteTo(*call, *place),
+  scheduling::Write write = WriteTo(*call, *place);
+  write.former = {former->index, former->object};
+  ASSIGN_OR_CO_RETURN(auto stored, co_await scheduling::PutObject(call->services->world, std::move(write),
                                                                   std::move(bytes), std::move(object)));
-  if (!stored && stored.error().precondition.empty()) co_return Failure{409, stored.error().message};
-  if (!stored) co_return Violates("C:" + stored.error().precondition, stored.error().message);
+  if (!stored) co_return FailureOfScheduling(stored.error());
   if (!is_as_sent) stored->etag.clear();  // RFC 4791 §5.3.4.
   co_return *std::move(stored);
 }
 
-// The caller has checked the right.
+// The caller has checked the right at `place`. A client puts a known UID under a new name when it moves the object, or
+// answers an invitation before it has synchronized, so the object takes that name.
 Task<Outcome<scheduling::Stored>> Store(Call* call, const Resource* place, std::string bytes, vobject::Object object) {
-  CO_RETURN_IF_ERROR(CheckFits(*place, object.summary));
+  ASSIGN_OR_CO_RETURN(const Resource former, co_await FindFormerVersion(call, place, &object));
+  if (former.object != nullptr) {
+    if (call->request.method != "PUT") co_return UidIsTakenBy(former);
+    CO_RETURN_IF_ERROR(CheckRight(former, nullptr));
+  }
+  CO_RETURN_IF_ERROR(CheckFits(*place, object.summary, former.object.get()));
   const auto store = place->has_cards() ? StoreCard : StoreCalendarObject;
-  co_return co_await store(call, place, std::move(bytes), std::move(object));
+  co_return co_await store(call, place, &former, std::move(bytes), std::move(object));
 }
 
 Task<base::Result<>> RemoveTarget(Call* call) {
@@ -169,7 +242,7 @@ Task<Outcome<>> MoveWithinAccount(Call* call, const Resource* place) {
   co_return Outcome<>();
 }
 
-// It deletes only the version that was copied. The event lives on, so nobody gets a cancellation.
+// Deletes only the version that was copied. Scheduling finds the copy of a meeting, and so cancels nothing.
 Task<base::Result<>> RemoveMoved(const Call* call, collections::ObjectPtr copied) {
   collections::Collections* const store = call->access.collections();
   ASSIGN_OR_CO_RETURN(collections::IndexPtr index, co_await store->Open(call->target.view->collection));
@@ -177,14 +250,20 @@ Task<base::Result<>> RemoveMoved(const Call* call, collections::ObjectPtr copied
   if (current == nullptr) co_return base::Result<>();
   if (current->etag != copied->etag)
     co_return base::Error(base::Errc::kInvalid, "It was changed during the move, so both versions are kept.");
+  if (!copied->schedule_tag.empty()) {
+    scheduling::Write write = WriteTo(*call, call->target);
+    write.calendar = std::move(index);
+    write.sends_reply = false;
+    co_return co_await scheduling::DeleteObject(call->services->world, std::move(write));
+  }
   collections::Transaction removal{.edits = {{.index = std::move(index), .deletes = {copied->name}}}};
   co_return co_await store->Commit(std::move(removal));
 }
 
 // No transaction covers two accounts. The copy comes first, so a failure between the two steps loses nothing.
 Task<Outcome<>> CopyAndRemove(Call* call, const Resource* place, bool removes) {
-  if (removes && !call->target.object->schedule_tag.empty()) {
-    co_return Failure{403, "A meeting cannot be moved to a calendar of another account."};
+  if (removes && !call->target.object->schedule_tag.empty() && place->object != nullptr) {
+    co_return Failure{409, "A meeting cannot replace an object of another account."};
   }
   ASSIGN_OR_CO_RETURN(collections::Content content, co_await ReadTarget(call));
   ASSIGN_OR_CO_RETURN(vobject::Object object, ParseFor(*place, content.bytes));
@@ -241,12 +320,12 @@ Task<Reply> PutObject(Call* call) {
                                   ? http::HasMediaType(type, "text/vcard") || http::HasMediaType(type, "text/x-vcard")
                                   : http::HasMediaType(type, "text/calendar");
   if (!type.empty() && !has_right_type) {
-    co_return FailureOf({vobject::Flaw::kUnsupportedFormat, "The collection does not take that Content-Type."},
-                        target.has_cards());
+    co_return AsConflict(FailureOf(
+        {vobject::Flaw::kUnsupportedFormat, "The collection does not take that Content-Type."}, target.has_cards()));
   }
   std::string bytes = mail::JoinSplitCharacters(call->request.body);
-  const bool is_as_sent = bytes.size() == call->request.body.size();
-  ASSIGN_OR_CO_RETURN(vobject::Object object, ParseFor(target, bytes));
+  ASSIGN_OR_CO_RETURN(vobject::Object object, ParseOrMend(target, &bytes));
+  const bool is_as_sent = bytes == call->request.body;
   CO_RETURN_IF_ERROR(CheckRight(target, &object.summary));
   CO_RETURN_IF_ERROR(CheckConditions(*call));
   ASSIGN_OR_CO_RETURN(auto stored, co_await Store(call, &target, std::move(bytes), std::move(object)));

@@ -101,16 +101,15 @@ TEST_F(DavObjects, AreRefusedWithTheirPrecondition) {
     std::string body;
     const char* outcome;
     const char* type = "";
-  } rows[] = {{calendar_ + "b", "nonsense", "403 C:valid-calendar-data"},
-              {calendar_ + "b", TestEvent("b", "\x01"), "403 C:valid-calendar-data"},
-              {calendar_ + "b", TestEvent("b"), "403 C:supported-calendar-data", "text/plain"},
-              {calendar_ + "b", TestEvent("a"), "403 C:no-uid-conflict"},
-              {calendar_ + "a", TestEvent("b"), "403 C:no-uid-conflict"},
-              {book_ + "b", TestCard("a"), "403 R:no-uid-conflict"},
-              {book_ + "b", TestCard("b", std::string(vobject::kObjectBytesMax / 2, 'x')), "403 R:max-resource-size"},
+  } rows[] = {{calendar_ + "b", "nonsense", "409 C:valid-calendar-data"},
+              {calendar_ + "b", TestEvent("b").substr(0, TestEvent("b").rfind("END:")), "409 C:valid-calendar-data"},
+              {calendar_ + "b", TestEvent("b"), "409 C:supported-calendar-data", "text/plain"},
+              {calendar_ + "a", TestEvent("b"), "409 C:no-uid-conflict"},
+              {book_ + "a", TestCard("b"), "409 R:no-uid-conflict"},
+              {book_ + "b", TestCard("b", std::string(vobject::kObjectBytesMax / 2, 'x')), "409 R:max-resource-size"},
               {book_ + "b", std::string(kRequestBytesMax + 1, 'x'), "413"},
               {book_ + "a%2Fb", TestCard("b"), "400"},
-              {"/dav/calendars/me/tasks/b", TestEvent("b"), "403 C:supported-calendar-component"},
+              {"/dav/calendars/me/tasks/b", TestEvent("b"), "409 C:supported-calendar-component"},
               {"/dav/calendars/me/none/b", TestEvent("b"), "409"},
               {"/dav/calendars/me/b", TestEvent("b"), "403"},
               {"/dav/addressbooks/me/directory/b", TestCard("b"), "403 D:need-privileges"},
@@ -118,7 +117,37 @@ TEST_F(DavObjects, AreRefusedWithTheirPrecondition) {
   for (const auto& row : rows) {
     EXPECT_EQ(BriefOf(Send("PUT", row.path, row.body, {{"Content-Type", row.type}})), row.outcome) << &row - rows;
   }
-  EXPECT_THAT(Send("PUT", calendar_ + "b", TestEvent("a")).body, HasSubstr(Href(calendar_ + "a")));
+  EXPECT_THAT(Send("PUT", calendar_ + "a", TestEvent("b")).body, HasSubstr(Href(calendar_ + "a")));
+}
+
+TEST_F(DavObjects, TakeTheNameUnderWhichTheirUidIsPut) {
+  for (const bool is_card : {false, true}) {
+    const std::string& collection = is_card ? book_ : calendar_;
+    const std::string next = is_card ? TestCard("a", "Next") : TestEvent("a", "Next");
+    Send("PUT", collection + "old", is_card ? TestCard("a") : TestEvent("a"));
+    EXPECT_EQ(Send("PUT", collection + "new", next, {{"If-None-Match", "*"}}).status, 201u);
+    EXPECT_EQ(Send("GET", collection + "new").body, next);
+    EXPECT_EQ(Send("GET", collection + "old").status, 404u);
+  }
+}
+
+TEST_F(DavObjects, ThatAreMendedHaveNoEtag) {
+  std::string published = TestEvent("c");
+  published.insert(published.find("BEGIN:VEVENT"), "METHOD:PUBLISH\r\n");
+  const struct {
+    std::string path;
+    std::string sent;
+    std::string stored;
+  } rows[] = {{calendar_ + "a", TestEvent("a", "One\ntwo"), "SUMMARY:One\\ntwo\r\n"},
+              {calendar_ + "b", TestEvent("b", "Caf\xe9\x0b!"), "SUMMARY:Café !\r\n"},
+              {calendar_ + "c", published, "//EN\r\nBEGIN:VEVENT"},
+              {book_ + "a", "BEGIN:VCARD\r\nVERSION:3.0\r\nFN:Ola\r\nEND:VCARD\r\n", "\r\nUID:"}};
+  for (const auto& row : rows) {
+    const Response put = Send("PUT", row.path, row.sent);
+    EXPECT_EQ(put.status, 201u) << put.body;
+    EXPECT_EQ(put.headers.Count("ETag"), 0u) << row.path;
+    EXPECT_THAT(Send("GET", row.path).body, HasSubstr(row.stored));
+  }
 }
 
 TEST_F(DavObjects, GetStatus507OverQuotaButCanBeDeleted) {
@@ -133,8 +162,8 @@ TEST_F(DavObjects, MoveAndCopy) {
   Send("MKCALENDAR", work);
   Send("PUT", calendar_ + "a", TestEvent("a"));
   Send("PUT", calendar_ + "other", TestEvent("other"));
-  EXPECT_EQ(Transfer("COPY", calendar_ + "a", calendar_ + "b"), "403 C:no-uid-conflict");
-  EXPECT_EQ(Transfer("MOVE", calendar_ + "a", calendar_ + "other"), "403 C:no-uid-conflict");
+  EXPECT_EQ(Transfer("COPY", calendar_ + "a", calendar_ + "b"), "409 C:no-uid-conflict");
+  EXPECT_EQ(Transfer("MOVE", calendar_ + "a", calendar_ + "other"), "409 C:no-uid-conflict");
   EXPECT_EQ(Transfer("MOVE", calendar_ + "a", calendar_ + "a"), "403");
   EXPECT_EQ(Transfer("MOVE", calendar_ + "a", book_ + "a"), "403");
   EXPECT_EQ(Transfer("MOVE", calendar_ + "a", "/dav/calendars/me/none/a"), "409");

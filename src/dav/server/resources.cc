@@ -156,6 +156,18 @@ Task<Outcome<std::vector<Resource>>> ListMembers(const Call* call, const Resourc
   co_return members;
 }
 
+Task<Outcome<Resource>> FindCalendarOf(const Call* call, const Resource* from, collections::IndexPtr index) {
+  ASSIGN_OR_CO_RETURN(std::vector<View> views, co_await call->access.List());
+  const auto view =
+      std::ranges::find_if(views, [&](const View& one) { return one.collection.mailbox.id == index->mailbox().id; });
+  if (view == views.end()) co_return NeedsPrivilege(HrefOf(from->path), "D:write");
+  Path path = Below(from->path, view->name);
+  path.object.clear();
+  Resource calendar = CollectionOf(std::move(path), std::move(*view));
+  calendar.index = std::move(index);
+  co_return calendar;
+}
+
 Resource MemberOf(const Resource& parent, std::string name, collections::ObjectPtr object) {
   Resource member = parent;
   member.type = object == nullptr ? kNewObject : parent.has_cards() ? kCard : kCalendarObject;

@@ -23,6 +23,9 @@ async::Task<Outcome<Resource>> Resolve(const Call* call, std::string url);
 // Returns the members other than objects.
 async::Task<Outcome<std::vector<Resource>>> ListMembers(const Call* call, const Resource* parent);
 
+// Returns the calendar with that index, in the home that `from` lies in. Errors: 403 if the user may not read it.
+async::Task<Outcome<Resource>> FindCalendarOf(const Call* call, const Resource* from, collections::IndexPtr index);
+
 // `parent` has an index. A null `object` gives a kNewObject. A user is shown only the tags of the result's object.
 Resource MemberOf(const Resource& parent, std::string name, collections::ObjectPtr object);
 Resource PrincipalOf(const Call& call, Person person);

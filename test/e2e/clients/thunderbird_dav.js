@@ -6,6 +6,7 @@ const { CardDAVUtils } = ChromeUtils.importESModule("resource:///modules/CardDAV
 const { CalAttendee } = ChromeUtils.importESModule("resource:///modules/CalAttendee.sys.mjs");
 const { CalEvent } = ChromeUtils.importESModule("resource:///modules/CalEvent.sys.mjs");
 const { CalTodo } = ChromeUtils.importESModule("resource:///modules/CalTodo.sys.mjs");
+const { CalModifyTransaction } = ChromeUtils.importESModule("resource:///modules/CalTransactionManager.sys.mjs");
 const { DNS } = ChromeUtils.importESModule("resource:///modules/DNS.sys.mjs");
 
 // The user confirms the node's certificate. A table stands in for DNS, so that no query leaves the machine.
@@ -31,16 +32,17 @@ async function subscribe(address, password) {
   }
   const created = books.map((found) => found.create());
   await until(() => created.every((one) => one._syncToken && !one._syncInProgress), "the first sync of the address books");
-  await until(() => calendarClient().mWebdavSyncToken && calendarClient().mOutboxUrl, "the first sync of the calendar");
+  const names = calendars.map((one) => one.uri.spec.split("/").at(-2));
+  await until(() => names.map(calendarClient).every((one) => one.mWebdavSyncToken && one.mOutboxUrl), "the first sync of the calendars");
   return [...calendars, ...created].map((one) => [(one.uri?.spec ?? one._serverURL).split("/").at(-2), one.readOnly]);
 }
 
-function calendar() {
-  return cal.manager.getCalendars().find((one) => one.uri.spec.endsWith("/default/"));
+function calendar(name = "default") {
+  return cal.manager.getCalendars().find((one) => one.uri.spec.endsWith(`/${name}/`));
 }
 
-function calendarClient() {
-  return calendar().wrappedJSObject.mUncachedCalendar.wrappedJSObject;
+function calendarClient(name) {
+  return calendar(name).wrappedJSObject.mUncachedCalendar.wrappedJSObject;
 }
 
 function book() {
@@ -48,12 +50,12 @@ function book() {
   return CardDAVDirectory.forFile(found.fileName);
 }
 
-function items() {
-  return calendar().getItemsAsArray(Ci.calICalendar.ITEM_FILTER_ALL_ITEMS, 0, null, null);
+function items(calendarName) {
+  return calendar(calendarName).getItemsAsArray(Ci.calICalendar.ITEM_FILTER_ALL_ITEMS, 0, null, null);
 }
 
-async function item(title) {
-  return (await items()).find((one) => one.title == title);
+async function item(title, calendarName) {
+  return (await items(calendarName)).find((one) => one.title == title);
 }
 
 function contact(name) {
@@ -95,6 +97,27 @@ function answer(title, participationStatus) {
     event.removeAttendee(me);
     event.addAttendee(Object.assign(me.clone(), { participationStatus }));
   });
+}
+
+// As the button "Accept" above a mail does it. Returns "REQUEST" if the calendar did not have the event yet.
+async function acceptFromMail(text) {
+  const invitation = Cc["@mozilla.org/calendar/itip-item;1"].createInstance(Ci.calIItipItem);
+  invitation.init(text);
+  invitation.targetCalendar = calendar();
+  const action = await new Promise((resolve) => cal.itip.processItipItem(invitation, (_item, _status, offered) => resolve(offered)));
+  await new Promise((resolve, reject) => {
+    const onOperationComplete = (_calendar, status, _type, _id, detail) => (Components.isSuccessCode(status) ? resolve() : reject(detail));
+    action({ onOperationComplete, onGetResult() {} }, "ACCEPTED", { responseMode: Ci.calIItipItem.AUTO });
+  });
+  cal.itip.cleanupItipItem(invitation);
+  return action.method;
+}
+
+// As the event's dialog does it when the user chooses another calendar.
+async function moveEvent(title, from, to) {
+  const old = await item(title, from);
+  const moved = Object.assign(old.clone(), { calendar: calendar(to) });
+  await new CalModifyTransaction(moved, calendar(to), old, null).doTransaction();
 }
 
 // The address book sends a card in the background, and then fetches it with its new ETag.

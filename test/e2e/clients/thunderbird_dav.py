@@ -51,6 +51,14 @@ class DavThunderbird(Thunderbird):
     def answer(self, title: str, status: str) -> None:
         self.run("await answer(...args);", title, status)
 
+    def accept_from_mail(self, invitation: str) -> str:
+        """Takes the calendar part of a mail. Returns "REQUEST" if Thunderbird did not have the event yet."""
+        return str(self.run("return acceptFromMail(...args);", invitation))
+
+    def move(self, title: str, source: str, target: str) -> None:
+        """The calendars are named as subscribe() names them."""
+        self.run("await moveEvent(...args);", title, source, target)
+
     def answers(self, title: str) -> dict[str, str]:
         """Each attendee's PARTSTAT by address, as of the last synchronize()."""
         script = "return (await item(args[0])).getAttendees().map((one) => [one.id.slice(7), one.participationStatus]);"

@@ -33,10 +33,11 @@ WEEKLY = "DTSTART:20270301T090000Z DURATION:PT1H RRULE:FREQ=WEEKLY LOCATION:Atri
 FOUND, NOTHING = {"a.ics"}, set[str]()
 
 KNOWN = [
-    Known("RFC 4791 §5.3.2.1 names the precondition for a UID that the same calendar has",
-          [PLAIN], lambda account: account.put("b.ics", PLAIN), "C:no-uid-conflict", "C:unique-scheduling-object-resource"),
+    Known("Against RFC 4791 §5.3.2.1, Posthorn takes a known UID under a new name for the object's next version",
+          [PLAIN], lambda account: account.put("b.ics", PLAIN), 201, "C:unique-scheduling-object-resource"),
     Known("RFC 6352 §6.3.2.1: the UIDs of an address book are unique",
-          [card("a")], lambda account: account.put("b.vcf", card("a")), "R:no-uid-conflict", 201),
+          [card("a")], lambda account: (account.put("b.vcf", card("a")), account.dav.http("GET", account.path("a.vcf")).status),
+          (201, 404), (201, 200)),
     Known("RFC 6352 §10.5.1: is-not-defined matches a card that has lost the property",
           [card("a", "NICKNAME:Al"), card("a")],
           lambda account: account.find_cards('<R:prop-filter name="NICKNAME"><R:is-not-defined/></R:prop-filter>'), {"a.vcf"}, NOTHING),

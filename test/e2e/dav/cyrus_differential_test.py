@@ -45,7 +45,7 @@ class CyrusDifferentialTest(unittest.TestCase):
                     account.dav.store(account.path("a.vcf" if b"VCARD" in content else "a.ics"), content)
                 with self.subTest(known.reason, at="Posthorn" if account is self.ours else "Cyrus"):
                     self.assertEqual(known.ask(account), expected)
-                for name in ("a.ics", "a.vcf", "b.vcf"):
+                for name in ("a.ics", "b.ics", "a.vcf", "b.vcf"):
                     account.dav.delete(account.path(name))
 
 

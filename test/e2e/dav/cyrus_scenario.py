@@ -88,6 +88,8 @@ class Scenario:
         uid = self.chance.choice(taken) if taken and name not in self.stored and self.chance.random() < 0.1 else name
         content = self.some_card(uid) if name.endswith(".vcf") else calendar(self.some_components(uid))
         condition, fields = self.some_condition(name)
+        if uid != name:  # Without a condition on the name, only Posthorn would take it.
+            condition, fields = "if it exists", {"If_Match": "*"}
         if (outcome := self.account.put(name, content, **fields)) in (201, 204):
             self.stored[name] = content
         return f"PUT {name} with the UID {uid}, {condition}", outcome if isinstance(outcome, int) else "refused"

@@ -144,8 +144,9 @@ class ColleaguesTest(InvitationCase):
         moved = self.bob.put(find(self.bob, "plan")[0], meeting("plan", BOB, CAROL, hour=11))
         self.assertEqual((moved.status, precondition(moved)), (403, "C:allowed-attendee-scheduling-object-change"))
         self.alice.make(CALENDARS + "work/")
-        self.assertEqual(precondition(self.alice.put(CALENDARS + "work/plan.ics", meeting("plan", BOB))),
-                         "C:unique-scheduling-object-resource")
+        self.alice.store(CALENDARS + "work/plan.ics", self.alice.get(path))
+        self.assertEqual(self.alice.delete(path), 404)
+        path = CALENDARS + "work/plan.ics"
 
         self.note("Updated invitation: plan", CAROL)
         self.assertEqual(self.carol.delete(find(self.carol, "plan")[0], Schedule_Reply="F"), 204)
@@ -202,6 +203,24 @@ class ColleaguesTest(InvitationCase):
         self.posthorn("policy", "set", "--account", ALICE, "--dav", "allowed", "--smtp", "forbidden", "--jmap", "forbidden")
         self.assertEqual(self.alice.put(shifts + "more.ics", meeting("more", BOB)).status, 403)
         self.alice.store(shifts + "alone.ics", event("alone"))
+
+    def test_a_meeting_that_is_moved_to_a_team_in_either_order_goes_on(self) -> None:
+        self.start_site()
+        self.posthorn("team", "add", TEAM, ALICE)
+        (team,) = (path for path in self.alice.collections() if "~" in path)
+        for uid in ("copied", "deleted"):
+            self.alice.store(f"{CALENDAR}{uid}.ics", meeting(uid, BOB))
+            self.note(f"Invitation: {uid}", BOB)
+            content = self.alice.get(f"{CALENDAR}{uid}.ics")
+            if uid == "copied":
+                self.alice.store(f"{team}{uid}.ics", content)
+            self.assertEqual(self.alice.delete(f"{CALENDAR}{uid}.ics"), 204)
+            if uid == "deleted":
+                self.alice.store(f"{team}{uid}.ics", content)
+            self.assertEqual(self.note(f"Updated invitation: {uid}", BOB), "updated")
+            answer(self.bob, uid, BOB, "ACCEPTED")
+            self.assertEqual(self.note(f"Accepted: {uid}", TEAM), "answered accepted")
+        self.assertNotIn("Cancelled: copied", self.subjects_of(BOB))
 
     def test_an_import_invites_nobody(self) -> None:
         self.start_site()
@@ -340,6 +359,12 @@ class OutsideTest(InvitationCase):
         wait_until(lambda: len(self.alice.etags()) == 1, "the removal of the event")
         self.assertNotEqual(find(self.alice, "first")[0], "")
         self.assertEqual(self.far.mails, [])
+
+    def test_an_address_with_raw_line_breaks_spoils_no_invitation(self) -> None:
+        self.start_site()
+        self.receive(from_pat("map", "X-APPLE-STRUCTURED-LOCATION;VALUE=URI;X-TITLE=4 Mill Lane", "Leeds LS1", "England:geo:53.8,-1.5"))
+        self.assertEqual(self.click("map REQUEST 0", "accepted")["answer"], "ACCEPTED")
+        self.assertIn("X-TITLE=4 Mill Lane^nLeeds LS1^nEngland:geo:", "".join(unfolded(find(self.alice, "map")[1])))
 
     def test_lmtp_from_a_gateway(self) -> None:
         self.start_site()

@@ -29,7 +29,7 @@ class ProtocolTest(DavCase):
         etag = dav.store(calendar + "series.ics", series, If_None_Match="*")
         dav.store(book + "erika.vcf", person)
         self.assertEqual(dav.put(calendar + "series.ics", series, If_Match='"old"').status, 412)
-        self.assertEqual(precondition(dav.put(calendar + "twin.ics", series)), "C:no-uid-conflict")
+        self.assertEqual(precondition(dav.put(calendar + "series.ics", event("other"))), "C:no-uid-conflict")
         self.assertEqual(self.dav(BOB).http("GET", calendar + "series.ics").status, 404)
 
         self.node.kill()

@@ -7,7 +7,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from clients.thunderbird import why_not
 from clients.thunderbird_dav import DavThunderbird
 from dav.dav_case import ClientsCase
-from dav.dav_client import BOOK, CALENDAR, card, event, lines, unfolded
+from dav.dav_client import BOOK, CALENDAR, CALENDARS, card, event, lines, unfolded
 from fixtures.cluster_case import PATIENCE, run_cluster_tests
 from fixtures.organisation import ALICE, BOB
 from fixtures.posthorn_node import wait_until
@@ -17,6 +17,7 @@ from fixtures.run_tests import skip
 from cluster_nodes import PASSWORD
 
 START = "20990302T090000"  # Nobody is invited to a meeting that is over.
+TEAM = "sales@example.test"
 
 
 class OneNode(ClientsCase):
@@ -73,6 +74,34 @@ class OneNode(ClientsCase):
 
 class Cluster(OneNode):
     node_count = 3
+
+
+class Meetings(ClientsCase):
+    def test_alice_accepts_a_fresh_invitation_and_moves_her_meeting(self) -> None:
+        self.posthorn("team", "add", TEAM, ALICE)
+        alice, bob = self.dav(), self.dav(BOB)
+        alice.make(CALENDARS + "work/")
+        thunderbird = self.enterContext(DavThunderbird(self.node.ip, self.https_port, ALICE, PASSWORD))
+        (team,) = (name for name, _ in set(thunderbird.subscribe()) if "~" in name)
+
+        people = (f"ORGANIZER:mailto:{BOB}", f"ATTENDEE;RSVP=TRUE:mailto:{ALICE}")
+        bob.store(CALENDAR + "party.ics", event("party", *people, summary="Party", start=START + "Z"))
+        self.await_subjects(ALICE, "Invitation: Party")
+        (mail,) = self.mails(ALICE).values()
+        (part,) = (one.get_payload(decode=True) for one in mail.walk() if one.get_content_type() == "text/calendar")
+        assert isinstance(part, bytes)
+        self.assertEqual(thunderbird.accept_from_mail(part.decode()), "REQUEST")
+        self.await_subjects(BOB, "Accepted: Party")
+        self.assertIn("PARTSTAT=ACCEPTED", "".join(unfolded(bob.get(CALENDAR + "party.ics"))))
+
+        thunderbird.add_event("Review", START, [BOB])
+        self.await_subjects(BOB, "Accepted: Party", "Invitation: Review")
+        thunderbird.move("Review", "default", "work")
+        thunderbird.move("Review", "work", team)
+        self.await_subjects(BOB, "Accepted: Party", "Invitation: Review", "Updated invitation: Review")
+        self.assertEqual([len(alice.etags(f"{CALENDARS}{name}/")) for name in ("default", "work", team)], [1, 0, 1])
+        (review,) = (unfolded(content) for content in bob.objects().values() if b"SUMMARY:Review" in content)
+        self.assertRegex("\n".join(review), f"(?m)^ORGANIZER.*:mailto:{TEAM}$")
 
 
 if __name__ == "__main__":
