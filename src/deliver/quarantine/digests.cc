@@ -17,6 +17,7 @@
 #include "mail/text/text.h"
 #include "queue/held_mail.h"
 #include "queue/own_mail.h"
+#include "vobject/time/site_zone.h"
 
 namespace deliver::held {
 namespace {
@@ -162,7 +163,10 @@ async::Task<base::Result<>> Digests::Tell(User user, std::vector<Place> places) 
 
 async::Task<base::Result<>> Digests::Send(User user, std::span<const Place> places) {
   const base::WallTime now = world_.clock->WallNow();
-  Digest digest{.account = user.second, .id = base::RandomHex(8), .now = now, .zone = ZoneAt(now, rules_.time_zone)};
+  Digest digest{.account = user.second,
+                .id = base::RandomHex(8),
+                .now = now,
+                .zone = vobject::SiteOffsetAt(now, rules_.time_zone)};
   std::vector<queue::NamedInDigest> named;
   for (const Place& place : places) {
     std::optional<queue::QueuedMail> mail = world_.queue->Show(place.mail);

@@ -1,29 +1,10 @@
 #include "deliver/quarantine/time_of_day.h"
 
-#include <ctime>
-#include <memory>
-
 #include "base/clock.h"
 #include "mail/ascii.h"
-#include "vobject/time/zone.h"
+#include "vobject/time/site_zone.h"
 
 namespace deliver::held {
-namespace {
-
-class MachineOffsets final : public vobject::Zone::Offsets {
- public:
-  std::chrono::seconds At(vobject::Time time) const override {
-    const std::time_t seconds = time.time_since_epoch().count();
-    std::tm parts{};
-    return std::chrono::seconds(::localtime_r(&seconds, &parts) == nullptr ? 0 : parts.tm_gmtoff);
-  }
-};
-
-vobject::Zone ZoneOfSite(std::string_view time_zone) {
-  return vobject::Zone::Named(time_zone).value_or(vobject::Zone(std::make_shared<MachineOffsets>()));
-}
-
-}  // namespace
 
 std::optional<std::chrono::minutes> ParseTimeOfDay(std::string_view text) {
   if (text.size() != 5 || text[2] != ':') return std::nullopt;
@@ -37,15 +18,10 @@ std::optional<std::chrono::minutes> ParseTimeOfDay(std::string_view text) {
 }
 
 base::WallTime LatestTimeOfDay(base::WallTime now, std::chrono::minutes time_of_day, std::string_view time_zone) {
-  const vobject::Zone zone = ZoneOfSite(time_zone);
+  const vobject::Zone zone = vobject::ZoneOfSite(time_zone);
   const auto today = std::chrono::floor<std::chrono::days>(zone.ToLocal(std::chrono::floor<std::chrono::seconds>(now)));
   const base::WallTime todays = zone.ToUtc(today + time_of_day);
   return todays <= now ? todays : base::WallTime(zone.ToUtc(today - std::chrono::days(1) + time_of_day));
-}
-
-std::chrono::minutes ZoneAt(base::WallTime time, std::string_view time_zone) {
-  const std::chrono::seconds offset = ZoneOfSite(time_zone).OffsetAt(std::chrono::floor<std::chrono::seconds>(time));
-  return std::chrono::duration_cast<std::chrono::minutes>(offset);
 }
 
 }  // namespace deliver::held

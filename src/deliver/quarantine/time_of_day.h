@@ -1,5 +1,4 @@
-// Times of day, as clocks on the wall show them at the site. `time_zone` is the key of that name: a zone
-// of the system, or empty for the machine's own.
+// Times of day, as clocks on the wall show them at the site. `time_zone` is as in vobject/time/site_zone.h.
 #pragma once
 
 #include <chrono>
@@ -15,8 +14,5 @@ std::optional<std::chrono::minutes> ParseTimeOfDay(std::string_view text);
 
 // When it was last this time of day, in local time; `now` counts. On a day that skips it, an hour later.
 base::WallTime LatestTimeOfDay(base::WallTime now, std::chrono::minutes time_of_day, std::string_view time_zone);
-
-// How far local time is ahead of UTC then.
-std::chrono::minutes ZoneAt(base::WallTime time, std::string_view time_zone);
 
 }  // namespace deliver::held

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "mail/header/date.h"
+#include "vobject/time/site_zone.h"
 
 namespace deliver::held {
 namespace {
@@ -30,7 +31,7 @@ class TimeOfDay : public testing::Test {
   }
   static std::string Latest(const std::string& now, minutes at, std::string_view zone = {}) {
     const base::WallTime latest = LatestTimeOfDay(mail::ParseDate(now)->time, at, zone);
-    return mail::FormatDate(latest, ZoneAt(latest, zone));
+    return mail::FormatDate(latest, vobject::SiteOffsetAt(latest, zone));
   }
 
  private:

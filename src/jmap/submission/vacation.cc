@@ -6,10 +6,10 @@
 #include <fmt/format.h>
 
 #include "base/text.h"
-#include "deliver/quarantine/time_of_day.h"
 #include "jmap/api/collection.h"
 #include "jmap/api/state_history.h"
 #include "jmap/proto/patch.h"
+#include "vobject/time/site_zone.h"
 
 namespace jmap {
 namespace {
@@ -38,7 +38,7 @@ std::string VacationSetting(const json::object& settings, std::string_view name)
 // How far the zone of the settings, or else that of the site, is east of UTC at about this time.
 std::chrono::seconds VacationOffset(const json::object& settings, sys_seconds time, std::string_view time_zone) {
   const std::string zone = VacationSetting(settings, "zone");
-  if (zone.empty()) return deliver::held::ZoneAt(time, time_zone);
+  if (zone.empty()) return vobject::SiteOffsetAt(time, time_zone);
   const int digits = base::ParseNumber<int>(std::string_view(zone).substr(1)).value_or(0);
   return std::chrono::minutes((digits / 100 * 60) + (digits % 100)) * (zone.front() == '-' ? -1 : 1);
 }

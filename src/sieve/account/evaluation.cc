@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "deliver/quarantine/time_of_day.h"
 #include "filter/evidence.h"
 #include "gateway/sharing.h"
 #include "imap/proto/mailbox_name.h"
@@ -16,6 +15,7 @@
 #include "mail/shared_names.h"
 #include "sieve/interpreter.h"
 #include "sieve/reply_rules.h"
+#include "vobject/time/site_zone.h"
 
 namespace sieve {
 namespace {
@@ -87,7 +87,7 @@ Evaluation::Evaluation(Runner* runner, Job job)
               .recipient = job_.envelope->recipients[job_.recipient].address,
               .delimiter = runner->settings().delimiter,
               .now = job_.arrived,
-              .local_zone = deliver::held::ZoneAt(job_.arrived, runner->settings().time_zone),
+              .local_zone = vobject::SiteOffsetAt(job_.arrived, runner->settings().time_zone),
               .spam_percent = SpamPercent(job_.envelope->fields, job_.cls, runner->settings().suspect_at),
               .ignores_site_discard = job_.ignores_site_discard,
               .environment = EnvironmentOf(runner->settings(), job_),
