@@ -56,13 +56,15 @@ struct Profile {
   std::string company{};
   std::string phone{};
   std::string mobile{};
-  bool is_offboarding_unfinished = false;  // What its user has set up may still be in force.
+  bool is_offboarding_unfinished = false;     // What its user has set up may still be in force.
+  std::vector<std::uint64_t> room_domains{};  // The DomainIdentity::id of each domain that a room is granted to.
 
   friend bool operator==(const Profile&, const Profile&) = default;
   friend auto Fields(base::Of<Profile> auto& v) {
     return std::tie(v.name, v.given_name, v.family_name, v.external_id, v.is_deprovisioned, v.former_addresses,
                     v.administrator_logins, v.user_name, v.user_name_since, v.is_locked_by_provider, v.is_offboarded,
-                    v.is_room, v.title, v.department, v.company, v.phone, v.mobile, v.is_offboarding_unfinished);
+                    v.is_room, v.title, v.department, v.company, v.phone, v.mobile, v.is_offboarding_unfinished,
+                    v.room_domains);
   }
 };
 

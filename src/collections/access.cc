@@ -9,7 +9,6 @@
 #include "collections/damage.h"
 #include "gateway/account_records.h"
 #include "gateway/sharing.h"
-#include "mail/address/address_domain.h"
 #include "mail/address/removed_address.h"
 
 namespace collections {
@@ -192,11 +191,9 @@ Task<Result<std::vector<Content>>> Access::Read(const View* view, IndexPtr index
   co_return contents;
 }
 
-Task<Result<std::vector<Collection>>> Access::ListBusyCalendars(store::Account owner,
-                                                                bool colleagues_see_each_other) const {
+Task<Result<std::vector<Collection>>> Access::ListBusyCalendars(store::Account owner, bool sees_as_colleague) const {
   std::vector<Collection> known;
-  if (owner.id == user_.account ||
-      (colleagues_see_each_other && mail::DomainOf(owner.address) == mail::DomainOf(user_.address))) {
+  if (owner.id == user_.account || sees_as_colleague) {
     ASSIGN_OR_CO_RETURN(known, co_await collections_->List(owner.id));
   } else {
     ASSIGN_OR_CO_RETURN(std::vector<View> shared, co_await ListOf(std::move(owner)));

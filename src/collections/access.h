@@ -72,10 +72,10 @@ class Access {
   async::Task<base::Result<std::vector<Content>>> Read(const View* view, IndexPtr index,
                                                        std::vector<ObjectPtr> objects) const;
 
-  // The calendars that make `owner` busy, as far as the user may know. `colleagues_see_each_other` is the key
-  // console.suggest_colleagues. Errors: kDenied (the user may know nothing of the owner's times).
+  // The calendars that make `owner` busy, as far as the user may know. `sees_as_colleague`: the user needs no grant.
+  // Errors: kDenied (the user may know nothing of the owner's times).
   async::Task<base::Result<std::vector<Collection>>> ListBusyCalendars(store::Account owner,
-                                                                       bool colleagues_see_each_other) const;
+                                                                       bool sees_as_colleague) const;
 
   // Those on this collection itself, without a team's members. Errors of both: kDenied.
   async::Task<base::Result<std::vector<store::Grant>>> ListGrants(View view) const;

@@ -217,13 +217,11 @@ TEST_F(AccessTest, MembersGetTheCollectionsOfATeamUnlessTheyWereAPersons) {
 
 TEST_F(AccessTest, BusyTimesAreForColleaguesOrByAGrant) {
   const store::Account ann = node_.Do(client_.FindAccount(ann_));
-  const Access of_stranger(&collections_, {"eve@other.test", node_.AddAccount("eve@other.test").id});
   node_.Do(of_ann_.Create({Kind::kCalendar, "work"}, {}));
   node_.Do(of_ann_.Create({Kind::kCalendar, "birthdays"}, {.is_transparent = true}));
   DefaultOf(ann_);
   EXPECT_EQ(node_.Do(of_bob_.ListBusyCalendars(ann, true)).size(), 2u);
   EXPECT_EQ(FailureOf(of_bob_.ListBusyCalendars(ann, false)), Errc::kDenied);
-  EXPECT_EQ(FailureOf(of_stranger.ListBusyCalendars(ann, true)), Errc::kDenied);
   ShareWithBob(Level::kFreeBusy);
   EXPECT_EQ(node_.Do(of_bob_.ListBusyCalendars(ann, false)).size(), 1u);
 }

@@ -6,6 +6,7 @@
 
 #include "base/printable.h"
 #include "store/hidden_folders.h"
+#include "vobject/time/zones.h"
 
 namespace collections {
 namespace {
@@ -38,6 +39,11 @@ std::optional<Key> KeyOfMailbox(std::string_view mailbox_name) {
     if (text.starts_with(prefix)) return Key{.kind = kind, .name = std::string(text.substr(prefix.size()))};
   }
   return std::nullopt;
+}
+
+vobject::Zone ZoneOf(const Collection& calendar) {
+  const std::string& own = calendar.properties.time_zone;
+  return vobject::ParseZone(own.empty() ? calendar.account_time_zone : own).value_or(calendar.site_zone);
 }
 
 }  // namespace collections

@@ -13,6 +13,7 @@
 #include "base/fields.h"
 #include "base/result.h"
 #include "store/types.h"
+#include "vobject/time/zone.h"
 
 namespace collections {
 
@@ -79,6 +80,11 @@ struct Collection {
   Key key;
   store::Mailbox mailbox;  // Grants name a collection by the UIDVALIDITY of this.
   Properties properties;
+  std::string account_time_zone{};  // Of a calendar: the Properties::time_zone of its account's default calendar.
+  vobject::Zone site_zone{};
 };
+
+// Returns the zone of a calendar's dates and floating times: its own, or else its account's, or else the site's.
+vobject::Zone ZoneOf(const Collection& calendar);
 
 }  // namespace collections

@@ -11,6 +11,7 @@
 #include "collections/saved_addresses.h"
 #include "gateway/account_records.h"
 #include "store/collections/collection_change.h"
+#include "vobject/time/site_zone.h"
 
 namespace collections {
 namespace {
@@ -53,13 +54,26 @@ Collections::Collections(gateway::Client* client, const base::Clock* clock, std:
 
 Collections::~Collections() = default;
 
+void Collections::SetSiteZone(std::string_view time_zone) {
+  const vobject::Zone next = vobject::ZoneOfSite(time_zone);
+  site_zone_.With([&next](vobject::Zone& zone) { zone = next; });
+}
+
 async::Task<base::Result<std::vector<Collection>>> Collections::List(store::AccountId account) {
   ASSIGN_OR_CO_RETURN(std::vector<store::Mailbox> mailboxes, co_await client_->ListCollectionFolders(account));
   ASSIGN_OR_CO_RETURN(auto properties, co_await gateway::ListRecords<Properties>(client_, account));
+  const std::string account_time_zone = properties[RecordKeyOf({Kind::kCalendar, std::string(kDefaultName)})].time_zone;
+  const vobject::Zone site_zone = site_zone_.With([](const vobject::Zone& zone) { return zone; });
   std::vector<Collection> all;
   for (store::Mailbox& mailbox : mailboxes) {
     const std::optional<Key> key = KeyOfMailbox(mailbox.name);
-    if (key) all.push_back({account, *key, std::move(mailbox), std::move(properties[RecordKeyOf(*key)])});
+    if (!key) continue;
+    all.push_back({.account = account,
+                   .key = *key,
+                   .mailbox = std::move(mailbox),
+                   .properties = std::move(properties[RecordKeyOf(*key)]),
+                   .account_time_zone = key->kind == Kind::kCalendar ? account_time_zone : std::string(),
+                   .site_zone = site_zone});
   }
   co_return all;
 }

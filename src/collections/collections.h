@@ -8,10 +8,12 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "async/asio.h"
 #include "base/clock.h"
+#include "base/guarded.h"
 #include "base/result.h"
 #include "collections/collection.h"
 #include "collections/index.h"
@@ -40,6 +42,8 @@ class Collections {
 
   gateway::Client* client() const { return client_; }
   const base::Clock* clock() const { return clock_; }
+  // Takes the key `time_zone`. Until the first call the site is in UTC.
+  void SetSiteZone(std::string_view time_zone);
 
   // ---- Collections ----
   // The calendars first, and each kind by name.
@@ -76,6 +80,7 @@ class Collections {
   gateway::Client* client_;
   const base::Clock* clock_;
   std::unique_ptr<IndexCache> cache_;
+  base::Guarded<vobject::Zone> site_zone_;
 };
 
 // Of the writers that compete for a collection one succeeds in each round, so this many can write at the same moment.

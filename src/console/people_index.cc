@@ -51,7 +51,8 @@ Task<Result<PersonDetails>> ReadPersonDetails(gateway::Client* mail, store::Acco
                           .is_team = RecordAmong<store::AccessList>(values).value_or(store::AccessList()).is_team,
                           .is_archive = RecordAmong<accounts::ArchiveMark>(values).has_value(),
                           .is_room = profile.is_room,
-                          .has_offboarding_mark = profile.is_offboarded};
+                          .has_offboarding_mark = profile.is_offboarded,
+                          .room_domains = profile.room_domains};
 }
 
 Task<Result<store::ListedAccount>> ReadListedAccount(gateway::Client* mail, std::string address) {

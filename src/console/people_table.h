@@ -30,6 +30,7 @@ struct PersonDetails {
   bool is_archive = false;
   bool is_room = false;
   bool has_offboarding_mark = false;
+  std::vector<std::uint64_t> room_domains{};  // As in the profile.
 };
 
 // The text in which a search looks for its words. It begins with the name, or with the address if there is none.
@@ -50,7 +51,8 @@ struct PeopleQuery {
 
   std::string words{};  // As typed. Each must occur in the name or the address.
   std::string address_part{};
-  std::vector<std::string> domains{};  // Sorted. Empty: all.
+  std::vector<std::string> domains{};             // Sorted. Empty: all.
+  std::optional<std::uint64_t> with_rooms_for{};  // A domain's id. The rooms that serve it count as lying in `domains`.
   bool only_locked = false;
   bool only_offboarded = false;
   bool only_colleagues = false;  // Leaves out locked accounts and archives.

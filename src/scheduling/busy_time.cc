@@ -70,7 +70,7 @@ Task<Result<std::vector<BusyPeriod>>> FindBusyTime(const World* world, std::vect
   std::vector<BusyPeriod> all;
   for (collections::Collection& calendar : calendars) {
     if (calendar.properties.is_transparent) continue;
-    query->floating = vobject::ParseZone(calendar.properties.time_zone).value_or(vobject::Zone());
+    query->floating = collections::ZoneOf(calendar);
     ASSIGN_OR_CO_RETURN(collections::IndexPtr index, co_await world->collections->Open(std::move(calendar)));
     ASSIGN_OR_CO_RETURN(const std::vector<BusyPeriod> periods,
                         co_await FindBusyTimeIn(world, std::move(index), query, &moved));

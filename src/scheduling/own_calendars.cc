@@ -19,7 +19,7 @@ Task<Result<OwnCalendars>> OwnCalendars::Open(const World* world, store::Account
   ASSIGN_OR_CO_RETURN(std::vector<collections::Collection> all, co_await world->collections->List(account));
   for (collections::Collection& collection : all) {
     if (collection.key.kind != collections::Kind::kCalendar) continue;
-    if (collection.key.is_default()) calendars.time_zone_ = collection.properties.time_zone;
+    if (collection.key.is_default() || calendars.indexes_.empty()) calendars.main_ = collection;
     IndexPtr index = known;
     if (known == nullptr || known->mailbox().id != collection.mailbox.id) {
       ASSIGN_OR_CO_RETURN(index, co_await world->collections->Open(std::move(collection)));
@@ -45,10 +45,8 @@ Task<Result<IndexPtr>> OwnCalendars::FindDefault() const {
 }
 
 vobject::itip::Room OwnCalendars::AsRoom(std::string_view uid, vobject::itip::AddressTest is_own) const {
-  vobject::itip::Room room{.bookings = {},
-                           .zone = vobject::ParseZone(time_zone_).value_or(vobject::Zone()),
-                           .now = world_->Now(),
-                           .is_own = std::move(is_own)};
+  vobject::itip::Room room{
+      .bookings = {}, .zone = collections::ZoneOf(main_), .now = world_->Now(), .is_own = std::move(is_own)};
   const auto is_booking = [&](const collections::Object& object) {
     return object.summary.schedule.span().end > room.now && object.summary.uid != uid;
   };

@@ -43,7 +43,7 @@ class OwnCalendars {
   store::AccountId account_;
   std::vector<collections::IndexPtr> indexes_;
   Memory bookings_;
-  std::string time_zone_;  // Of the default calendar.
+  collections::Collection main_;  // The default calendar, or else the first. A room is in its time zone.
 };
 
 // Returns a meeting without parts if there is no object. Errors: also kExists (the index is out of date), kCorrupt.

@@ -14,6 +14,7 @@
 #include "mail/mime/calendar_part.h"
 #include "scheduling/former_addresses.h"
 #include "scheduling/memory.h"
+#include "scheduling/room_domains.h"
 #include "scheduling/room_privacy.h"
 #include "scheduling/sending.h"
 
@@ -106,7 +107,8 @@ class Reception::Attempt {
             .reaches_author = roster_.Reaches(account),
             .outside_author = account.empty() ? mail_->author_ : "",
             .organizer_account = organizer ? accounts::KeyOf(*organizer) : "",
-            .floor = memory.floor(),
+            .floor = is_room_ ? itip::FloorOfRoom(memory.floor(), message_.meeting, roster_.IsOf(owner_.address))
+                              : memory.floor(),
             .is_wanted = click_ != nullptr};
   }
 
@@ -128,7 +130,11 @@ class Reception::Attempt {
   // Says whether the author may add to the calendar. A click allows that from now on.
   Task<Result<bool>> CheckAuthor() {
     const std::string_view account = roster_.OwnerOf(mail_->author_);
-    if (!account.empty() && mail::DomainOf(account) == mail::DomainOf(owner_.address)) co_return true;
+    if (!account.empty()) {
+      ASSIGN_OR_CO_RETURN(const bool is_colleague,
+                          co_await ServesDomain(world_->mail(), owner_, std::string(mail::DomainOf(account))));
+      if (is_colleague) co_return true;
+    }
     if (click_ == nullptr && provenance_->is_author_known && !is_room_) co_return true;
     ASSIGN_OR_CO_RETURN(const Memory memory, co_await Memory::OfOrganizer(world_->mail(), owner_.id, mail_->author_));
     if (click_ == nullptr) co_return memory.floor().has_value();

@@ -12,6 +12,7 @@
 #include "admin/operations/calendars/collections.h"
 #include "collections/access.h"
 #include "scheduling/calendar_removal.h"
+#include "vobject/time/zones.h"
 
 namespace admin {
 namespace {
@@ -134,6 +135,42 @@ Answer UnshareCollection(const AccountParts* parts, const op::CollectionUnshare&
   return SetCollectionGrant(parts, request, collections::Level::kNone);
 }
 
+// ---- The time zone of an account, which is that of its default calendar ----
+
+constexpr std::string_view kWordForSiteZone = "site";
+
+Result<std::string> TimeZonePropertyOf(std::string_view name, vobject::Time now) {
+  if (name == kWordForSiteZone) return std::string();
+  std::optional<vobject::Component> zone = vobject::DescribeZone(name, now);
+  if (!zone) return Error(Errc::kInvalid, "give the name of a time zone, such as Europe/Berlin, or site");
+  vobject::Component calendar = vobject::NewCalendar();
+  calendar.components.push_back(*std::move(zone));
+  return vobject::Write(calendar);
+}
+
+std::string NameInTimeZoneProperty(std::string_view property) {
+  const vobject::Component calendar = vobject::Parse(property).value_or(vobject::Component());
+  const auto zone = std::ranges::find(calendar.components, "VTIMEZONE", &vobject::Component::name);
+  return zone == calendar.components.end() ? std::string(kWordForSiteZone) : zone->Text("TZID");
+}
+
+Answer SetTimeZoneOfAccount(const AccountParts* parts, op::CollectionTimeZone request) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
+  collections::Key key{collections::Kind::kCalendar, std::string(collections::kDefaultName)};
+  ASSIGN_OR_CO_RETURN(const collections::Collection calendar,
+                      co_await parts->collections->Find(account.id, std::move(key)));
+  std::string zone = calendar.properties.time_zone;
+  if (!request.zone.empty()) {
+    ASSIGN_OR_CO_RETURN(zone, TimeZonePropertyOf(request.zone, parts->scheduling->Now()));
+    const auto set = [&zone](collections::Properties& properties) {
+      properties.time_zone = zone;
+      return Result<>();
+    };
+    CO_RETURN_IF_ERROR(co_await parts->collections->EditProperties(calendar, set));
+  }
+  co_return json::object{{"address", JsonText(account.address)}, {"zone", JsonText(NameInTimeZoneProperty(zone))}};
+}
+
 // ---- Feeds ----
 
 json::object FeedJson(std::string_view id, const accounts::CalendarFeed& feed) {
@@ -175,6 +212,7 @@ void AddCollectionCommands(const AccountParts* parts, DavUrlOf url_of, CommandTa
   table->Add<op::CollectionCreate>(CreateCollection, parts);
   table->Add<op::CollectionDelete>(DeleteCollection, parts);
   table->Add<op::CollectionUnhide>(UnhideCollection, parts);
+  table->Add<op::CollectionTimeZone>(SetTimeZoneOfAccount, parts);
   table->Add<op::CollectionShare>(ShareCollection, parts);
   table->Add<op::CollectionUnshare>(UnshareCollection, parts);
   table->Add<op::FeedList>(ListFeeds, parts);

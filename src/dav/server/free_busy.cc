@@ -5,7 +5,9 @@
 #include <variant>
 
 #include "dav/server/listing.h"
+#include "mail/address/address_domain.h"
 #include "scheduling/busy_time.h"
+#include "scheduling/room_domains.h"
 #include "scheduling/roster.h"
 #include "vobject/itip/meeting.h"
 
@@ -44,9 +46,12 @@ Task<base::Result<BusyPeriods>> FindBusyTimeOf(const Call* call, std::string add
   const std::string owner(roster.OwnerOf(address));
   if (owner.empty()) co_return base::Error(base::Errc::kNotFound, "no account has this address");
   ASSIGN_OR_CO_RETURN(store::Account account, co_await world->mail()->FindAccount(owner));
-  ASSIGN_OR_CO_RETURN(
-      std::vector<collections::Collection> calendars,
-      co_await call->access.ListBusyCalendars(std::move(account), call->services->colleagues_see_each_other()));
+  std::string domain(mail::DomainOf(call->user().address));
+  ASSIGN_OR_CO_RETURN(const bool is_colleague,
+                      co_await scheduling::ServesDomain(world->mail(), account, std::move(domain)));
+  const bool sees_as_colleague = is_colleague && call->services->colleagues_see_each_other();
+  ASSIGN_OR_CO_RETURN(std::vector<collections::Collection> calendars,
+                      co_await call->access.ListBusyCalendars(std::move(account), sees_as_colleague));
   co_return co_await scheduling::FindBusyTime(world, std::move(calendars), query,
                                               {std::move(masked_uid), call->user().account});
 }

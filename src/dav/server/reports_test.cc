@@ -86,6 +86,20 @@ TEST_F(DavReports, QueryReadsFloatingTimesInTheZoneOfTheCalendar) {
   EXPECT_THAT(Query(calendar_, midnight), ElementsAre(Key(calendar_ + "a")));
 }
 
+TEST_F(DavReports, ADayLiesInTheZoneOfItsAccountOrElseOfTheSite) {
+  const collections::Collection work = node_.Do(collections_.Create(ann_, {.name = "work"}, {}));
+  Put(work, "a", TestCalendar("BEGIN:VEVENT|UID:a|DTSTART;VALUE=DATE:20270104|END:VEVENT"));
+  collections_.SetSiteZone("America/Los_Angeles");
+  EXPECT_THAT(AskFreeBusy("ann@example.test"), HasSubstr("20270104T080000Z/20270105T000000Z"));
+  const std::string next_morning = "<C:time-range start='20270105T010000Z' end='20270105T020000Z'/>";
+  EXPECT_EQ(Query("/dav/calendars/me/work/", next_morning).size(), 1u);
+  const std::string zone = TestCalendar("BEGIN:VTIMEZONE|TZID:Asia/Tokyo|END:VTIMEZONE");
+  Send("PROPPATCH", calendar_,
+       Document("D:propertyupdate", Element("D:set", Element("D:prop", Element("C:calendar-timezone", zone)))));
+  EXPECT_THAT(AskFreeBusy("ann@example.test"), HasSubstr("20270104T000000Z/20270104T150000Z"));
+  EXPECT_THAT(Query("/dav/calendars/me/work/", next_morning), IsEmpty());
+}
+
 TEST_F(DavReports, FiltersSeeOnlyWhatTheUserMaySee) {
   Send("PUT", calendar_ + "a", TestEvent("a", "Dentist", "CLASS:PRIVATE\r\n"));
   const std::string dentist = "<C:prop-filter name='SUMMARY'><C:text-match>dent</C:text-match></C:prop-filter>";

@@ -13,7 +13,6 @@
 #include "mail/ascii.h"
 #include "net/http/target.h"
 #include "scheduling/roster.h"
-#include "vobject/time/zones.h"
 
 namespace dav {
 namespace {
@@ -208,7 +207,7 @@ collections::Key KeyOf(const Path& path) {
 }
 
 vobject::Zone ZoneOf(const Resource& calendar) {
-  return vobject::ParseZone(calendar.view->properties.time_zone).value_or(vobject::Zone());
+  return collections::ZoneOf(calendar.view->collection);
 }
 
 Failure NoSuchResource() {

@@ -146,7 +146,8 @@ TEST_F(GoldenRecords, OfAnAccount) {
                                                 "Acme",
                                                 "1",
                                                 "2",
-                                                true}));
+                                                true,
+                                                {7}}));
   EXPECT_TRUE(IsAccountRecord(
       accounts::AppPasswords{{auth::AppPassword{"phone", 5, "digest", "keys", first_, second_, "192.0.2.1"}}}));
   EXPECT_TRUE(IsAccountRecord(accounts::ApiToken{"backup", role_, "digest", first_, second_, "login",

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/log.h"
+#include "collections/collections.h"
 #include "node/accounts/account_service.h"
 #include "node/addresses/forwarding.h"
 #include "node/console/console_service.h"
@@ -140,6 +141,8 @@ constexpr std::tuple kOfParts{
     Setting{JmapSettingsOf, [](Node::Parts* parts, const auto& settings) { parts->jmap->Set(settings); }},
     Setting{DavSettingsOf, [](Node::Parts* parts, const auto& settings) { parts->dav->Set(settings); }},
     Setting{ServesConsole, [](Node::Parts* parts, bool is_on) { parts->console->SetIsOn(is_on); }},
+    Setting{[](const NodeConfig& config) { return config.time_zone; },
+            [](Node::Parts* parts, const std::string& zone) { parts->collections->SetSiteZone(zone); }},
     Setting{RetentionKeysOf, [](Node::Parts* parts, const auto& keys) { parts->retention->Set(keys); }},
     Setting{KeepingOf, [](Node::Parts* parts, const auto& limits) { parts->history->SetKeeping(limits); }},
     Setting{SearchSettingsOf,

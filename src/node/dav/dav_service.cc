@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "accounts/domain/domain_identity.h"
 #include "admin/calendars/collection_commands.h"
 #include "admin/calendars/file_commands.h"
 #include "admin/calendars/room_commands.h"
@@ -60,11 +61,13 @@ void DavService::Forget(store::AccountId account) {
 // These are the people whom address fields suggest.
 async::Task<base::Result<dav::DirectoryPtr>> DavService::FindDirectory(std::string domain) {
   if (!colleagues_see_each_other_) co_return dav::MakeDirectory({});
-  console::PeopleQuery query{.domains = {domain},
-                             .only_colleagues = true,
-                             .order = console::PeopleQuery::Order::kAddress,
-                             .limit = dav::kDirectoryPeopleMax,
-                             .may_be_old = true};
+  console::PeopleQuery query{
+      .domains = {domain},
+      .with_rooms_for = accounts::IdentityOfDomain(world_.scheduling->mail()->site_table(), domain).id,
+      .only_colleagues = true,
+      .order = console::PeopleQuery::Order::kAddress,
+      .limit = dav::kDirectoryPeopleMax,
+      .may_be_old = true};
   ASSIGN_OR_CO_RETURN(console::PeoplePage page, co_await world_.people->Search(std::move(query)));
   std::vector<dav::Person> people;
   for (console::PersonRow& row : page.rows)

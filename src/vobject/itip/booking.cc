@@ -73,6 +73,11 @@ void SetRoomAnswer(std::string_view answer, const Room& room, Component* part) {
   part->Set("TRANSP", own == nullptr || answer == kDeclined ? "TRANSPARENT" : "OPAQUE");
 }
 
+bool HasRoomAnswer(const Component& part, const AddressTest& is_own, std::string_view answer) {
+  const Property* const own = FindAttendee(part, is_own);
+  return own != nullptr && AnswerOf(*own) == answer;
+}
+
 }  // namespace
 
 Component Book(const Meeting& meeting, const Room& room) {
@@ -80,10 +85,26 @@ Component Book(const Meeting& meeting, const Room& room) {
   for (auto& [key, part] : parts) SetRoomAnswer(kAccepted, room, &part);
   Component calendar = Join(meeting.frame(), std::move(parts));
   const base::Result<std::set<std::size_t>> clashes = FindClashes(calendar, room);
-  for (std::size_t i = meeting.frame().components.size(); i < calendar.components.size(); ++i) {
-    if (!clashes || clashes->contains(i)) SetRoomAnswer(kDeclined, room, &calendar.components[i]);
+  bool declines_again = false;
+  std::size_t index = meeting.frame().components.size();
+  for (const auto& [key, former] : meeting.parts()) {
+    if (!clashes || clashes->contains(index)) {
+      SetRoomAnswer(kDeclined, room, &calendar.components[index]);
+      declines_again = declines_again || HasRoomAnswer(former, room.is_own, kDeclined);
+    }
+    index += 1;
+  }
+  for (Component& part : calendar.components) {
+    Property* const organizer = part.Find("ORGANIZER");
+    if (declines_again && organizer != nullptr) organizer->SetParameter("SCHEDULE-FORCE-SEND", "REPLY");
   }
   return calendar;
+}
+
+std::optional<Version> FloorOfRoom(std::optional<Version> floor, const Meeting& sent, const AddressTest& is_own) {
+  const auto asks = [&is_own](const auto& keyed) { return HasRoomAnswer(keyed.second, is_own, kNeedsAction); };
+  if (floor && std::ranges::any_of(sent.parts(), asks)) floor->sequence = 0;
+  return floor;
 }
 
 std::optional<Component> BookAsAnswered(const Meeting& meeting, const Room& room) {

@@ -64,6 +64,42 @@ TEST(Book, HoldsTheRoomOnlyAsFarAsItHasChecked) {
   EXPECT_EQ(direct.parts().at(kSeries).Value("RRULE"), "FREQ=YEARLY;UNTIL=20470101");
 }
 
+TEST(Book, BlocksAWholeDayInTheZoneOfTheRoom) {
+  Room room = RoomWith(ParseValidCalendar(WrapInEvent("DTSTART;VALUE=DATE:20270309")));
+  room.zone = Zone::Named("America/Los_Angeles").value_or(Zone());
+  const auto answer_at = [&room](std::string_view start) {
+    const Meeting booked(Book(MeetingOf(PartText(fmt::format("DTSTART{}|DURATION:PT1H", start), "hall")), room));
+    return AnswerOf(*booked.series()->Find("ATTENDEE"));
+  };
+  EXPECT_EQ(answer_at(";TZID=America/Los_Angeles:20270309T170000"), kDeclined);
+  EXPECT_EQ(answer_at(";TZID=America/Los_Angeles:20270308T170000"), kAccepted);
+  EXPECT_EQ(answer_at(":20270309T230000"), kDeclined);
+}
+
+TEST(Book, CanBeCancelledUntilTheDayHasEndedInTheWest) {
+  const Meeting day = MeetingOf(PartText("DTSTART;VALUE=DATE:20270309", "hall"));
+  EXPECT_FALSE(day.IsOver(InstantAt("20270310T070000Z")));
+  EXPECT_TRUE(day.IsOver(InstantAt("20270310T130000Z")));
+}
+
+TEST(Book, AnswersAgainAfterARefusal) {
+  const auto reply = [](std::string_view hall, const Component& booking) {
+    const Meeting asked = MeetingOf(PartText(kWeekly, hall));
+    const Meeting booked(Book(asked, RoomWith(booking)));
+    return Describe(PlanChange(asked, booked, Person("hall").context()).value().messages);
+  };
+  EXPECT_EQ(reply("hall;PARTSTAT=DECLINED", ParseValidCalendar(WrapInEvent(kWeekly))), "REPLY ann series#0=DECLINED");
+  EXPECT_EQ(reply("hall;PARTSTAT=DECLINED", NewCalendar()), "REPLY ann series#0=ACCEPTED");
+  EXPECT_EQ(reply("hall;PARTSTAT=ACCEPTED", NewCalendar()), "");
+}
+
+TEST(FloorOfRoom, LetsADeletedBookingReturnOnlyByALaterMessageThatAsks) {
+  const Version floor{3, InstantAt("20270201T120000Z")};
+  const AddressTest is_own = Person("hall").context().is_own;
+  EXPECT_TRUE(FloorOfRoom(floor, MeetingOf(PartText(kWeekly, "hall;PARTSTAT=DECLINED")), is_own) == floor);
+  EXPECT_TRUE(FloorOfRoom(floor, MeetingOf(PartText(kWeekly, "hall")), is_own) == (Version{0, floor.stamp}));
+}
+
 TEST(BookAsAnswered, RefusesAClashUnlessTheRoomHasDeclined) {
   const Room room = RoomWith(ParseValidCalendar(WrapInEvent(kWeekly)));
   EXPECT_FALSE(BookAsAnswered(MeetingOf(WrapInEvent(kWeekly)), room));

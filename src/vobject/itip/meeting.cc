@@ -250,7 +250,9 @@ bool Meeting::FollowsSeries(InstanceKey key) const {
 
 bool Meeting::IsOver(Time now) const {
   if (parts_.empty()) return true;
-  Query future{.range = {.start = now}, .floating = {}};
+  // A day is over only when it has ended everywhere, because a room in the west stays booked until then.
+  static const Zone westernmost = Zone::Named("Etc/GMT+12").value_or(Zone());
+  Query future{.range = {.start = now}, .floating = westernmost};
   const base::Result<Schedule> schedule = Schedule::Of(Join(frame_, parts_));
   return parts_.begin()->second.name == "VEVENT" && schedule && !schedule->Overlaps(&future);
 }

@@ -15,7 +15,7 @@ import typing
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from dav.dav_case import DavCase
-from dav.dav_client import CALENDAR, CALENDARS, DavClient, event, precondition, unfolded
+from dav.dav_client import BOOKS, CALENDAR, CALENDARS, DavClient, event, precondition, unfolded
 from dav.imitated_invitations import WINDOWS_ZONE, google, outlook
 from fixtures.cluster_case import PATIENCE, run_cluster_tests
 from fixtures.dns_server import DnsServer
@@ -400,6 +400,52 @@ class RoomTest(InvitationCase):
         self.posthorn("calendar", "remove-room", ROOM)
         self.alice.store(CALENDAR + "three.ics", meeting("three", ROOM))
         self.assertEqual(self.note("Invitation: three", ROOM), "added")
+
+    def test_a_whole_day_lies_in_the_zone_of_the_room_which_can_be_asked_again(self) -> None:
+        self.start_site()
+        self.posthorn("calendar", "add-room", ROOM)
+        self.fails("the name of a time zone", "calendar", "time-zone", ROOM, "Berlin")
+        self.posthorn("calendar", "time-zone", ROOM, "America/Los_Angeles")
+        self.assertIn("America/Los_Angeles", self.posthorn("calendar", "time-zone", ROOM))
+        at_nine = f"DTSTART:{DAY}T090000Z".encode()
+        self.alice.store(CALENDAR + "day.ics", meeting("day", ROOM).replace(at_nine, f"DTSTART;VALUE=DATE:{DAY}".encode())
+                         .replace(b"PT1H", b"P1D"))
+        self.note("Accepted: day", ALICE)
+        path = CALENDAR + "late.ics"
+        self.bob.store(path, meeting("late", ROOM, organizer=BOB)
+                       .replace(at_nine, f"DTSTART;TZID=America/Los_Angeles:{DAY}T170000".encode()))
+        self.note("Declined: late", BOB)
+
+        def ask_again() -> None:
+            text = "".join(line + "\r\n" for line in unfolded(self.bob.get(path)))
+            self.bob.store(path, text.replace("PARTSTAT=DECLINED", "PARTSTAT=NEEDS-ACTION;SCHEDULE-FORCE-SEND=REQUEST").encode())
+        ask_again()
+        self.assertEqual(self.note("Declined: late", BOB, times=2), "answered declined")
+        self.alice.delete(CALENDAR + "day.ics")
+        self.note("Cancelled: day", ROOM)
+        ask_again()
+        self.assertEqual(self.note("Accepted: late", BOB), "answered accepted")
+
+    def test_a_room_serves_the_domains_that_it_is_granted_to(self) -> None:
+        self.start_site()
+        self.posthorn("domain", "add", "sister.test")
+        self.add("otto@sister.test")
+        otto = self.dav("otto@sister.test")
+
+        def sees_room() -> tuple[bool, bool]:
+            busy = otto.free_busy("otto@sister.test", [ROOM], f"{DAY}T000000Z", f"{NEXT_WEEK}T000000Z")[ROOM]
+            return "VFREEBUSY" in busy, ROOM in repr(otto.objects(BOOKS + "directory/"))
+        self.fails("there is no domain typo.test", "calendar", "add-room", ROOM, "--domain", "typo.test")
+        self.posthorn("calendar", "add-room", ROOM)
+        otto.store(CALENDAR + "one.ics", meeting("one", ROOM, organizer="otto@sister.test"))
+        self.assertIn("stranger", self.note("Invitation: one", ROOM))
+        self.assertEqual(sees_room(), (False, False))
+        self.assertIn("example.test, sister.test", self.posthorn("calendar", "add-room", ROOM, "--domain", "sister.test"))
+        otto.store(CALENDAR + "two.ics", meeting("two", ROOM, organizer="otto@sister.test"))
+        self.assertEqual(self.note("Accepted: two", "otto@sister.test"), "answered accepted")
+        self.assertEqual(sees_room(), (True, True))
+        self.posthorn("calendar", "add-room", ROOM, "--domain", "example.test")
+        self.assertEqual(sees_room(), (False, False))
 
     def test_a_room_books_only_the_times_of_a_private_meeting(self) -> None:
         self.start_site()

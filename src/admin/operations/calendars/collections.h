@@ -44,6 +44,14 @@ struct CollectionUnhide : OfCollection {
       {{"POST", "/accounts/{address}/collections/{kind}/{name}/show", kDomainAdmin, kOrOwn}}, {"{address} {kind} {name}"}};
 };
 
+inline constexpr Shape kAccountZone{"AccountZone", {{kText, {"zone"}, "Its name, or site"}}, &kAddress};
+
+struct CollectionTimeZone : OfAccount {
+  static constexpr Declaration kDeclaration{"collection.time_zone", kChanges,
+      "Show or set the time zone in which the all-day events of an account or room lie", &kAccountZone};
+  std::string zone = OptionalText({"zone", "Such as America/Los_Angeles, or site for the key time_zone", "[ZONE]"}, 64);
+};
+
 struct OfCollectionGrant : OfCollection {
   ScopedAddress user = Address({"user", "An account; anyone stands for all in the owner's domain", "USER"}, kGetsRights);
 };

@@ -34,7 +34,7 @@ constexpr std::string_view kHttpsKey = "public.listen_tls";
 
 // Each stands above its key, if setup adds that.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 9> kSetupComments{{
-    {"time_zone", "For backups, quarantine digests, out-of-office replies and the dates in Sieve scripts."},
+    {"time_zone", "For backups, calendars, digests, out-of-office replies and the dates in Sieve scripts."},
     {"acme.directory", "The node obtains and renews its certificates: posthorn acme status"},
     {"backup.schedule", "In `time_zone`, or else in UTC. `posthorn backup status` shows the last backup."},
     {"console.suggest_colleagues", "The users of a domain see each other's names and free/busy times."},

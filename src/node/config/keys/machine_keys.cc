@@ -13,7 +13,7 @@ std::vector<ConfigKey> StorageKeys() {
        "The node's name in SMTP greetings and Received fields (Postfix: `myhostname`). Empty: the machine's name."},
       {"time_zone", &C::time_zone,
        "The site's time zone, such as `Europe/Berlin`. It applies to the schedules of backups, to `filter.digest`, to "
-       "dates in Sieve scripts, and to the days of out-of-office replies that name no zone. Empty: UTC for backups, "
+       "dates in Sieve scripts, and to the days of calendars and out-of-office replies that name no zone. Empty: UTC for backups, "
        "and otherwise each machine's own.",
        kReload},
       {"data_folder", &C::data_folder,
