@@ -22,6 +22,9 @@
 namespace collections {
 class Collections;
 }
+namespace scheduling {
+struct World;
+}
 namespace sieve {
 class Runner;
 }
@@ -76,6 +79,7 @@ struct NodeParts {
   sieve::Runner* sieve_runner = nullptr;                     // Null: there are no scripts.
   Forwarding* forwarding = nullptr;                          // The same.
   collections::Collections* collections = nullptr;
+  const scheduling::World* scheduling = nullptr;
   UserCommands* users = nullptr;  // Commands sets this.
 };
 

@@ -5,6 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "collections/damage.h"
+
 namespace collections {
 namespace {
 
@@ -17,25 +19,15 @@ struct IntactObject {
   bool has_twin = false;
 };
 
-// The digest tells whether a full restore has put a notice in the place of lost bytes.
 std::vector<IntactObject> DecodeLost(Kind kind, const std::vector<LostObject>& lost, Recovered* counts) {
   std::vector<IntactObject> intact;
   for (const LostObject& one : lost) {
-    const Result<StoredMessage> message = DecodeMessage(one.message);
-    if (message && message->type != StoredMessage::Type::kObject) continue;
-    const std::string_view bytes = message && EtagOf(message->bytes) == message->etag ? message->bytes : "";
-    Result<vobject::Summary> summary = Summarize(kind, bytes);
-    if (!summary) {
+    Result<NewObject> object = DecodeLostObject(kind, one);
+    if (object) {
+      intact.push_back({*std::move(object), one.has_twin});
+    } else if (object.error().code() != Errc::kNotFound) {
       counts->damaged += 1;
-      continue;
     }
-    intact.push_back({{.name = message->name,
-                       .bytes = std::string(bytes),
-                       .summary = *std::move(summary),
-                       .schedule_tag = message->schedule_tag,
-                       .is_imported = message->is_imported,
-                       .deleted_number = one.deleted_number},
-                      one.has_twin});
   }
   return intact;
 }
@@ -111,6 +103,20 @@ bool LostObjects::IsFull() const {
   std::size_t bytes = 0;
   for (const LostObject& object : objects) bytes += object.message.size();
   return objects.size() >= kPutsMax || bytes >= kBytesMax;
+}
+
+Result<NewObject> DecodeLostObject(Kind kind, const LostObject& lost) {
+  ASSIGN_OR_RETURN(const StoredMessage message, DecodeMessage(lost.message));
+  if (message.type != StoredMessage::Type::kObject) return base::Error(Errc::kNotFound, "the message is no object");
+  // The digest tells whether a full restore has put a notice in the place of lost bytes.
+  if (EtagOf(message.bytes) != message.etag) return DamagedObject();
+  ASSIGN_OR_RETURN(vobject::Summary summary, Summarize(kind, message.bytes));
+  return NewObject{.name = message.name,
+                   .bytes = std::string(message.bytes),
+                   .summary = std::move(summary),
+                   .schedule_tag = message.schedule_tag,
+                   .is_imported = message.is_imported,
+                   .deleted_number = lost.deleted_number};
 }
 
 Task<Result<Collection>> Recover(Collections* collections, store::AccountId account, LostObjects lost,

@@ -43,7 +43,13 @@ struct Recovered {
   std::uint64_t objects = 0;
   std::uint64_t were_there = 0;  // Their name or their UID is in use, or they are not admitted.
   std::uint64_t damaged = 0;
+  // ---- Of scheduling::RevertObject() ----
+  std::uint64_t replaced = 0;
+  std::uint64_t not_replaced = 0;
 };
+
+// Errors: kNotFound (the message is no object), and any other if it is damaged.
+base::Result<NewObject> DecodeLostObject(Kind kind, const LostObject& lost);
 
 // Creates the collection if it is missing, and stores each object whose name is free and whose UID the account does not
 // have. So an old version never replaces a newer one, and an object that was moved does not come back a second time.

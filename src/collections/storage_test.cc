@@ -206,9 +206,23 @@ TEST_F(StorageTest, AFullVolumeTakesOnlyDeletions) {
   EXPECT_TRUE(node_.Run(collections_.Remove(work)));
 }
 
-TEST_F(StorageTest, ADeletedObjectCanBeUndeletedButAReplacedVersionIsGone) {
+TEST_F(StorageTest, AReplacedVersionIsKeptUnlessTheNextIsTheSameOrOnlyAddsAnAnswer) {
+  Put(calendar_, "a", TestEvent("a", "Undelete is off"));
+  Put(calendar_, "a", TestEvent("a", "First"));
   node_.store().deleted()->SetKeeping(true);
   Put(calendar_, "a", TestEvent("a", "First"));
+  for (const char* const subject : {"Invited", "Answered"}) {
+    NewObject meeting = TestObject("a", TestEvent("a", subject));
+    meeting.schedule_tag = "same";
+    node_.Do(collections_.Commit({.edits = {{Open(calendar_), {meeting}}}}));
+  }
+  const std::vector<store::DeletedItem> items = Deleted();
+  ASSERT_EQ(items.size(), 1u);
+  EXPECT_THAT(ReadDeleted(items[0]), testing::EndsWith(TestEvent("a", "First")));
+}
+
+TEST_F(StorageTest, ADeletedObjectCanBeUndeleted) {
+  node_.store().deleted()->SetKeeping(true);
   Put(calendar_, "a", TestEvent("a", "Second"));
   Delete(calendar_, "a");
   const std::vector<store::DeletedItem> items = Deleted();
@@ -228,11 +242,12 @@ TEST_F(StorageTest, AHoldKeepsEveryVersionAlthoughUndeleteIsOff) {
   node_.store().deleted()->SetHolds(&kHolds);
   Put(calendar_, "a", TestEvent("a", "First"));
   Put(calendar_, "a", TestEvent("a", "Second"));
+  Put(calendar_, "a", TestEvent("a", "Second"));
   Delete(calendar_, "a");
   const std::vector<store::DeletedItem> items = Deleted();
-  ASSERT_EQ(items.size(), 2u);
+  ASSERT_EQ(items.size(), 3u);
   EXPECT_EQ(std::pair(items[0].kind, items[1].kind), std::pair(DeletedKind::kExpunged, DeletedKind::kExpired));
-  EXPECT_THAT(ReadDeleted(items[1]), testing::EndsWith(TestEvent("a", "First")));
+  EXPECT_THAT(ReadDeleted(items[2]), testing::EndsWith(TestEvent("a", "First")));
 }
 
 TEST_F(StorageTest, ADeletedCollectionIsKeptWithItsProperties) {

@@ -70,6 +70,12 @@ bool ChangesCards(const Edit& edit) {
   return edit.index->key().kind == Kind::kAddressBook && !(edit.puts.empty() && edit.deletes.empty());
 }
 
+// A version is not worth keeping if the next has the same bytes, or only adds an answer, which leaves the schedule tag
+// as it is (RFC 6638 §3.2.10). Otherwise a meeting with 500 guests would be kept 500 times.
+bool IsWorthKeeping(const Object& old, const Object& next) {
+  return old.etag != next.etag && (next.schedule_tag.empty() || next.schedule_tag != old.schedule_tag);
+}
+
 // The first messages are those of `edit.puts`. They have no content yet, unless they are undeleted.
 store::CollectionChange ChangeOf(const Edit& edit, const base::Clock& clock) {
   const Index& index = *edit.index;
@@ -82,7 +88,8 @@ store::CollectionChange ChangeOf(const Edit& edit, const base::Clock& clock) {
                         .is_imported = put.is_imported,
                         .modified = clock.WallNow()};
     change.added.push_back({.header = HeaderOfObject(object, put.bytes), .deleted_number = put.deleted_number});
-    if (const ObjectPtr old = index.Find(put.name)) change.replaced.push_back(old->message_uid);
+    if (const ObjectPtr old = index.Find(put.name))
+      (IsWorthKeeping(*old, object) ? change.deleted : change.replaced).push_back(old->message_uid);
   }
   if (edit.deletes.empty()) return change;
   // Tombstones expire only together with a new one, which records it. So the newest one always knows which sync tokens

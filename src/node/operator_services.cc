@@ -253,7 +253,8 @@ base::Result<> OpenControl(Node::Parts* parts) {
           .served_domains = &parts->accounts->domains().served(),
           .sieve_runner = parts->sieve_runner.get(),
           .forwarding = parts->account_forwarding.get(),
-          .collections = parts->collections.get()});
+          .collections = parts->collections.get(),
+          .scheduling = parts->scheduling.get()});
   parts->services.Add(service::Phase::kBackground, parts->commands.get());
   if (std::getenv("POSTHORN_TEST_RESULTS") != nullptr) parts->commands->table()->CheckResults();
   parts->commands->table()->SetChangeGuard(std::bind_front(RefuseChangeBeforeJoin, parts));

@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -20,6 +21,7 @@
 #include "collections/recovery.h"
 #include "console/mail_preview.h"
 #include "scheduling/reception.h"
+#include "scheduling/reversion.h"
 #include "scheduling/room_admission.h"
 
 namespace admin {
@@ -55,7 +57,24 @@ Task<Result<collections::Collection>> RecoverUnlessWithdrawn(const NodeParts* pa
   co_return co_await collections::Recover(parts->collections, account, std::move(lost), counts, std::move(admission));
 }
 
-// The deleted items of one account, for one call. Borrows the parts.
+collections::Key KeyOfDeleted(std::string_view mailbox_name) {
+  return collections::KeyOfMailbox(mailbox_name).value_or(collections::Key());
+}
+
+// Tells the first version of each object from the others, in whichever order it is given them.
+class SeenObjects {
+ public:
+  // Returns true also for a message that is no object.
+  bool IsFirst(const DeletedItem& item, std::string_view message) {
+    std::string uid = collections::DecodeMessage(message).value_or(StoredMessage()).uid;
+    return uid.empty() || seen_.emplace(KeyOfDeleted(item.mailbox_name).kind, std::move(uid)).second;
+  }
+
+ private:
+  std::set<std::pair<collections::Kind, std::string>> seen_;
+};
+
+// The deleted items of one account, for one call. A replaced version is such an item too. Borrows the parts.
 class DeletedObjects {
  public:
   explicit DeletedObjects(const NodeParts* parts) : parts_(parts) {}
@@ -76,14 +95,14 @@ class DeletedObjects {
 
   // A deleted collection stands for its objects. Once it is back, those that were left out are listed one by one.
   Answer List(std::uint32_t limit) const {
-    ASSIGN_OR_CO_RETURN(const auto folders, co_await parts_->mail->ListCollectionFolders(account_.id));
+    ASSIGN_OR_CO_RETURN(const std::vector<collections::IndexPtr> present, co_await OpenCollections());
     json::array rows;
     for (const DeletedItem& item : items_) {
-      const bool exists = std::ranges::count(folders, item.mailbox_name, &store::Mailbox::name) > 0;
+      const bool exists = std::ranges::count(present, KeyOfDeleted(item.mailbox_name), &collections::Index::key) > 0;
       if (item.number >= below_ || item.kind == (exists ? DeletedKind::kMailbox : DeletedKind::kWithMailbox)) continue;
       if (rows.size() == limit)
         co_return json::object{{"items", std::move(rows)}, {"next", std::to_string(item.number + 1)}};
-      ASSIGN_OR_CO_RETURN(std::optional<json::object> row, co_await Describe(&item));
+      ASSIGN_OR_CO_RETURN(std::optional<json::object> row, co_await Describe(&item, &present));
       if (row) rows.push_back(*std::move(row));
     }
     co_return json::object{{"items", std::move(rows)}};
@@ -94,6 +113,7 @@ class DeletedObjects {
   Task<Result<std::uint32_t>> Undelete(const CommandTable* table, std::set<std::uint32_t> ids,
                                        collections::Recovered* counts) const {
     ASSIGN_OR_CO_RETURN(const std::vector<const DeletedItem*> chosen, Choose(ids));
+    SeenObjects seen;
     std::size_t done = 0;
     while (done < std::min(chosen.size(), kUndeletedObjectsPerCall)) {
       const store::MailboxId mailbox = chosen[done]->mailbox;
@@ -101,14 +121,43 @@ class DeletedObjects {
       ASSIGN_OR_CO_RETURN(batch.properties, co_await FindProperties(mailbox));
       for (; done < chosen.size() && chosen[done]->mailbox == mailbox && !batch.IsFull(); ++done) {
         ASSIGN_OR_CO_RETURN(std::string message, co_await Read(chosen[done], chosen[done]->size_bytes));
-        batch.objects.push_back({.message = std::move(message), .deleted_number = chosen[done]->number});
+        // An older version must not come back just because a room refuses the newest.
+        const bool is_newest = seen.IsFirst(*chosen[done], message);
+        if (is_newest) batch.objects.push_back({.message = std::move(message), .deleted_number = chosen[done]->number});
+        if (!is_newest) counts->were_there += 1;
       }
       CO_RETURN_IF_ERROR(co_await RecoverUnlessWithdrawn(parts_, table, account_.id, std::move(batch), counts));
     }
     co_return done < chosen.size() ? chosen[done]->number + 1 : 0;
   }
 
+  // Follows Undelete(), which has returned `next`. The call that reaches an object's oldest version stores it.
+  Task<Result<>> Revert(std::set<std::uint32_t> ids, std::uint32_t next, collections::Recovered* counts) const {
+    ASSIGN_OR_CO_RETURN(std::vector<const DeletedItem*> chosen, Choose(ids));
+    std::ranges::reverse(chosen);
+    SeenObjects seen;
+    for (const DeletedItem* const item : chosen) {
+      collections::LostObject version;
+      ASSIGN_OR_CO_RETURN(version.message, co_await Read(item, item->size_bytes));
+      if (!seen.IsFirst(*item, version.message) || item->number < next) continue;
+      CO_RETURN_IF_ERROR(co_await scheduling::RevertObject(
+          parts_->scheduling, account_.id, KeyOfDeleted(item->mailbox_name), std::move(version), counts));
+    }
+    co_return Result<>();
+  }
+
  private:
+  Task<Result<std::vector<collections::IndexPtr>>> OpenCollections() const {
+    ASSIGN_OR_CO_RETURN(const std::vector<collections::Collection> all,
+                        co_await parts_->collections->List(account_.id));
+    std::vector<collections::IndexPtr> indexes;
+    for (const collections::Collection& collection : all) {
+      ASSIGN_OR_CO_RETURN(collections::IndexPtr index, co_await parts_->collections->Open(collection));
+      indexes.push_back(std::move(index));
+    }
+    co_return indexes;
+  }
+
   Result<std::vector<const DeletedItem*>> Choose(const std::set<std::uint32_t>& ids) const {
     std::set<store::MailboxId> whole;
     std::set<std::uint32_t> unknown = ids;
@@ -131,10 +180,12 @@ class DeletedObjects {
   }
 
   // Nothing: it is no object, or cannot be read.
-  Task<Result<std::optional<json::object>>> Describe(const DeletedItem* item) const {
+  Task<Result<std::optional<json::object>>> Describe(const DeletedItem* item,
+                                                     const std::vector<collections::IndexPtr>* present) const {
     json::object row{{"id", item->number},
                      {"deleted", JsonTime(item->deleted_at)},
-                     {"collection", JsonText(collections::ReadableMailboxName(item->mailbox_name))}};
+                     {"collection", JsonText(collections::ReadableMailboxName(item->mailbox_name))},
+                     {"state", "deleted"}};
     if (item->kind == DeletedKind::kMailbox) {
       ASSIGN_OR_CO_RETURN(const collections::Properties properties, co_await FindProperties(item->mailbox));
       row["title"] = JsonText(properties.display_name);
@@ -145,6 +196,10 @@ class DeletedObjects {
     if (!message || message->type != StoredMessage::Type::kObject) co_return std::nullopt;
     row["title"] = console::ReadableField(head, "Subject");
     row["uid"] = JsonText(message->uid);
+    const collections::Kind kind = KeyOfDeleted(item->mailbox_name).kind;
+    for (const collections::IndexPtr& index : *present) {
+      if (index->key().kind == kind && index->FindByUid(message->uid) != nullptr) row["state"] = "replaced";
+    }
     co_return row;
   }
 
@@ -177,10 +232,8 @@ class DeletedObjects {
 };
 
 json::object DescribeRecovered(const collections::Recovered& counts) {
-  return {{"collections", counts.collections},
-          {"objects", counts.objects},
-          {"were_there", counts.were_there},
-          {"damaged", counts.damaged}};
+  return {{"collections", counts.collections}, {"objects", counts.objects},   {"were_there", counts.were_there},
+          {"damaged", counts.damaged},         {"replaced", counts.replaced}, {"not_replaced", counts.not_replaced}};
 }
 
 Answer ListDeletedObjects(const NodeParts* parts, op::CalendarDeleted request) {
@@ -191,13 +244,14 @@ Answer ListDeletedObjects(const NodeParts* parts, op::CalendarDeleted request) {
 
 Answer UndeleteObjects(const NodeParts* parts, const CommandTable* table, op::CalendarUndelete request) {
   if (request.ids.is_null()) request.ids.emplace_array();
-  ASSIGN_OR_CO_RETURN(std::set<std::uint32_t> ids, DeletedIdsIn(request.ids, "calendar deleted"));
+  ASSIGN_OR_CO_RETURN(const std::set<std::uint32_t> ids, DeletedIdsIn(request.ids, "calendar deleted"));
   if (ids.empty() && request.since == 0)
     co_return Error(Errc::kInvalid, "give ids as `posthorn calendar deleted` shows them, or --since");
   DeletedObjects deleted(parts);
   CO_RETURN_IF_ERROR(co_await deleted.Open(request));
   collections::Recovered counts;
-  ASSIGN_OR_CO_RETURN(const std::uint32_t next, co_await deleted.Undelete(table, std::move(ids), &counts));
+  ASSIGN_OR_CO_RETURN(const std::uint32_t next, co_await deleted.Undelete(table, ids, &counts));
+  if (request.replace) CO_RETURN_IF_ERROR(co_await deleted.Revert(ids, next, &counts));
   json::object answer = DescribeRecovered(counts);
   if (next != 0) answer["next"] = std::to_string(next);
   co_return answer;
@@ -210,6 +264,11 @@ Answer RestoreObjects(const NodeParts* parts, const CommandTable* table, op::Cal
   ASSIGN_OR_CO_RETURN(auto batch, base::DecodeRecord<LostObjects>(bytes));
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   collections::Recovered counts;
+  // Reverting comes first, so that it does not meet what the recovery has just stored.
+  for (std::size_t i = 0; request.replace && i < batch.record.objects.size(); ++i) {
+    CO_RETURN_IF_ERROR(co_await scheduling::RevertObject(
+        parts->scheduling, account.id, KeyOfDeleted(batch.record.mailbox_name), batch.record.objects[i], &counts));
+  }
   ASSIGN_OR_CO_RETURN(const collections::Collection restored,
                       co_await RecoverUnlessWithdrawn(parts, table, account.id, std::move(batch.record), &counts));
   json::object answer = DescribeRecovered(counts);

@@ -31,7 +31,7 @@ void SetHeadingsOfRestore(CLI::App* restore) {
   const std::vector<HelpTopic> topics{
       {"Choosing and browsing a backup",
        {"--run", "--site", "--list", "--accounts", "--messages", "--search", "--after", "--limit"}},
-      {"Restoring one account", {"--account", "--mailbox", "--mail", "--uid", "--deleted"}},
+      {"Restoring one account", {"--account", "--mailbox", "--mail", "--uid", "--deleted", "--replace"}},
       {"Restoring a node or a cluster",
        {"--cluster", "--nodes", "--node", "--standalone", "--volume-size", "--allow-damage", "--allow-newer-mail"}},
       {"Any restore", {"--force", "--confirm-erased", "--quiet"}},

@@ -31,6 +31,7 @@ struct RestoreOptions {
   std::vector<std::string> mailboxes;
   std::vector<std::uint32_t> uids;
   bool includes_deleted = false;
+  bool replaces_objects = false;
 
   // --- Of --list ---
   bool lists_accounts = false;

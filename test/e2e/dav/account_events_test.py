@@ -77,11 +77,39 @@ class AccountEventsTest(DavCase):
         self.assertEqual(self.alice.collections()[WORK], "Projects")
         self.assertEqual(self.alice.objects(WORK), {WORK + "plan.ics": event("plan")})
         self.assertEqual(self.rows("calendar", "undelete", ALICE, "--since", "1h"),
-                         [{"collections": 0, "objects": 4, "were_there": 1, "damaged": 0}])
+                         [{"collections": 0, "objects": 4, "were_there": 1, "damaged": 0, "replaced": 0, "not_replaced": 0}])
         self.assertEqual(self.alice.get(CALENDAR + "a.ics"), event("a", summary="Second"))
         self.assertEqual(self.alice.objects(BOOK), {BOOK + "erika.vcf": card("erika")})
         self.assertEqual(self.alice.sync(CALENDAR, token)[0], self.alice.etags())
         self.assert_sent_nothing_more("Invitation: Talk", "Cancelled: Talk")
+
+    def test_an_overwritten_card_comes_back_by_undelete_and_by_a_restore(self) -> None:
+        path = BOOK + "c.vcf"
+        good, emptier, empty = (card("c", *more, name="Notary") for more in (("TEL:1", "NOTE:a"), ("TEL:1",), ()))
+        self.alice.store(path, good)
+        self.posthorn("backup", self.backups)
+        for version in (emptier, empty, empty):
+            self.alice.store(path, version)
+        rows = self.rows("calendar", "deleted", ALICE)
+        self.assertEqual([(row["title"], row["state"]) for row in rows], [("Notary", "replaced")] * 2)
+        self.assertIn("--replace", self.posthorn("calendar", "undelete", ALICE, "--since", "1h"))
+        self.assertEqual(self.alice.get(path), empty)
+        self.alice.delete(path)
+        for count in (1, 0):
+            self.assertEqual(self.rows("calendar", "undelete", ALICE, "--since", "1h", "--replace")[0]["replaced"], count)
+            self.assertEqual(self.alice.get(path), good)
+        self.posthorn("calendar", "undelete", ALICE, str(rows[0]["id"]), "--replace")
+        self.assertEqual(self.alice.get(path), emptier)
+        self.assertIn("the backup's version: 1", self.posthorn("restore", self.backups, "--account", ALICE, "--replace"))
+        self.assertEqual(self.alice.get(path), good)
+
+    def test_the_guests_follow_an_organizer_back_to_an_earlier_version(self) -> None:
+        for day in ("20990301", "20990302"):
+            self.alice.store(CALENDAR + "talk.ics", meeting("talk", "Talk", start=f"{day}T090000Z"))
+            self.await_line(self.bob, "talk", f"DTSTART:{day}")
+        self.assertEqual(self.rows("calendar", "undelete", BOB, "--since", "1h", "--replace")[0]["not_replaced"], 1)
+        self.posthorn("calendar", "undelete", ALICE, "--since", "1h", "--replace")
+        self.await_line(self.bob, "talk", "DTSTART:20990301")
 
     def test_deleting_a_calendar_cancels_its_meetings_unless_they_were_imported(self) -> None:
         self.alice.store(CALENDAR + "talk.ics", meeting("talk", "Talk"))
@@ -94,14 +122,14 @@ class AccountEventsTest(DavCase):
             self.assertNotIn(WORK, self.alice.collections())
         self.assert_sent_nothing_more("Invitation: Talk", "Invitation: One", "Cancelled: One", "Invitation: Two", "Cancelled: Two")
 
-    def test_a_hold_keeps_each_version_for_the_audited_search_alone(self) -> None:
+    def test_a_hold_keeps_each_version_for_the_audited_search(self) -> None:
         self.posthorn("hold", "add", ALICE, "--reason", "Case 17")
         first = meeting("deal", "Deal", "DESCRIPTION:about the her\r\n on")
         self.alice.store(CALENDAR + "deal.ics", first)
         self.alice.store(CALENDAR + "deal.ics", meeting("deal", "Lunch", "SEQUENCE:1"))
         self.alice.store(BOOK + "erika.vcf", card("erika", "NOTE:heron"))
         self.alice.delete(BOOK + "erika.vcf")
-        self.assertEqual(list(self.deleted()), ["Erika Muster"])
+        self.assertEqual(list(self.deleted()), ["Erika Muster", "Deal"])
         found = [row for row in self.rows("compliance", "search", "--account", ALICE) if row["folder"] != "(legal hold)"]
         self.assertCountEqual([(row["folder"], row["subject"], row["is_deleted"]) for row in found],
                               [("(calendar) default", "Lunch", False), ("(calendar) default", "Deal", True),

@@ -395,7 +395,7 @@ class RoomTest(InvitationCase):
         self.carol.store(bookings + "repair.ics", event("repair", start=f"{DAY}T093000Z"))
         self.carol.delete(bookings + "repair.ics")
         self.carol.store(bookings + "paint.ics", event("paint", start=f"{DAY}T093000Z"))
-        self.assertIn("room is taken: 1", self.posthorn("calendar", "undelete", ROOM, "--since", "1h"))
+        self.assertIn("undeleted events and cards: 0", self.posthorn("calendar", "undelete", ROOM, "--since", "1h"))
 
         self.posthorn("calendar", "remove-room", ROOM)
         self.alice.store(CALENDAR + "three.ics", meeting("three", ROOM))
@@ -404,6 +404,8 @@ class RoomTest(InvitationCase):
     def test_a_whole_day_lies_in_the_zone_of_the_room_which_can_be_asked_again(self) -> None:
         self.start_site()
         self.posthorn("calendar", "add-room", ROOM)
+        self.edit(self.node, 'hostname = "node', 'time_zone = "Asia/Tokyo"\nhostname = "node')
+        self.posthorn("reload")
         self.fails("the name of a time zone", "calendar", "time-zone", ROOM, "Berlin")
         self.posthorn("calendar", "time-zone", ROOM, "America/Los_Angeles")
         self.assertIn("America/Los_Angeles", self.posthorn("calendar", "time-zone", ROOM))
@@ -411,6 +413,7 @@ class RoomTest(InvitationCase):
         self.alice.store(CALENDAR + "day.ics", meeting("day", ROOM).replace(at_nine, f"DTSTART;VALUE=DATE:{DAY}".encode())
                          .replace(b"PT1H", b"P1D"))
         self.note("Accepted: day", ALICE)
+        self.assertIn(f"/{DAY}T150000Z", self.bob.free_busy(BOB, [ALICE], f"{DAY}T000000Z", f"{NEXT_WEEK}T000000Z")[ALICE])
         path = CALENDAR + "late.ics"
         self.bob.store(path, meeting("late", ROOM, organizer=BOB)
                        .replace(at_nine, f"DTSTART;TZID=America/Los_Angeles:{DAY}T170000".encode()))

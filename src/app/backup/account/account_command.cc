@@ -55,6 +55,8 @@ std::string Summary(const RestoreReport& report, const std::string& run) {
     text += fmt::format("restored events and cards: {}; calendars and address books: {}\n", report.collections.objects,
                         report.collections.collections);
   }
+  if (report.collections.replaced > 0)
+    text += fmt::format("events and cards that have got the backup's version: {}\n", report.collections.replaced);
   if (report.subscriptions > 0)
     text += fmt::format("restored {}\n", base::Counted(report.subscriptions, "subscription"));
   if (report.quota_restored) text += "restored the account's quota\n";
@@ -134,6 +136,11 @@ void AddAccountOptions(CLI::App* restore, RestoreOptions* options) {
       ->add_flag("--deleted", options->includes_deleted,
                  "Include the mail that was deleted but still kept at the backup")
       ->needs(account);
+  restore
+      ->add_flag("--replace", options->replaces_objects,
+                 "Give changed events and cards the backup's version; the guests of meetings get an update")
+      ->needs(account)
+      ->excludes("--mailbox", "--mail");
   restore->add_flag("--accounts", options->lists_accounts, "With --list: the accounts in a backup")
       ->needs("--list")
       ->excludes(account);
@@ -283,8 +290,11 @@ base::Result<int> AccountCommand::RestoreAccount(const backup::ListedRun& run) {
 }
 
 base::Result<RestorePlan> AccountCommand::Plan(TransferNode* node, const BackupSource& source, bool* has_undeleted) {
-  RestorePlan plan{
-      .address = {}, .current = {}, .may_merge = options_.force, .confirms_erased = options_.confirms_erased};
+  RestorePlan plan{.address = {},
+                   .current = {},
+                   .may_merge = options_.force,
+                   .confirms_erased = options_.confirms_erased,
+                   .replaces_objects = options_.replaces_objects};
   ASSIGN_OR_RETURN(plan.current, FindCurrentAccount(node, source));
   if (plan.current.state == AccountFate::kRemoved) {
     ASSIGN_OR_RETURN(const auto undeleted,

@@ -94,7 +94,7 @@ json::array MapFoldersByName(const store::SalvagedAccount& saved, const AccountL
 bool RestoreReport::HasChanges() const {
   return account_created || account_undeleted || quota_restored || !mailboxes_created.empty() ||
          mail.imported + mail.flags_changed + subscriptions + senders + values + repaired + collections.collections +
-                 collections.objects >
+                 collections.objects + collections.replaced >
              0;
 }
 
@@ -110,6 +110,7 @@ json::object ToJson(const RestoreReport& report) {
   out["repaired"] = report.repaired;
   out["collections_created"] = report.collections.collections;
   out["objects"] = report.collections.objects;
+  out["objects_replaced"] = report.collections.replaced;
   return out;
 }
 
@@ -332,7 +333,7 @@ Result<> AccountRestore::RestoreContents(const AccountListing& before, Relation 
 
 Result<> AccountRestore::RestoreCollections() {
   CollectionRestore restore(node_, address(), &source_->reader(), tell_);
-  Result<> outcome = restore.Run();
+  Result<> outcome = restore.Run(plan_.replaces_objects);
   report_.collections = restore.counts();
   report_.mail.failed += restore.counts().damaged;
   restored_collections_ = restore.uid_validities();

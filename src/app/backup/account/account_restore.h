@@ -40,10 +40,11 @@ struct RestorePlan {
   CurrentAccount current;
   bool may_merge = false;
   bool confirms_erased = false;
+  bool replaces_objects = false;  // Events and cards that have changed get the backup's version.
 };
 
-// Adds what is missing, and replaces nothing but damaged mail. Every step may be repeated, so a run that was
-// interrupted is simply started again.
+// Adds what is missing, and replaces only damaged mail and what the plan asks for. Every step may be repeated, so a run
+// that was interrupted is simply started again.
 //
 // Thread: one; calls block. Borrows node, source and progress, which outlive it.
 class AccountRestore {

@@ -36,7 +36,8 @@ collections::Properties SavedPropertiesOf(const backup::SavedAccount& account, c
 
 }  // namespace
 
-Result<> CollectionRestore::Run() {
+Result<> CollectionRestore::Run(bool replaces) {
+  replaces_ = replaces;
   const std::vector<store::Mailbox>& mailboxes = reader_->account().collections;
   if (mailboxes.empty()) return {};
   std::vector<std::vector<Message>> messages;
@@ -53,6 +54,11 @@ Result<> CollectionRestore::Run() {
   }
   RETURN_IF_ERROR(UndeleteNewerVersions(uids));
   for (std::size_t i = 0; i < mailboxes.size(); ++i) RETURN_IF_ERROR(Restore(mailboxes[i], messages[i]));
+  if (counts_.not_replaced > 0) {
+    tell_(fmt::format(
+        "meetings that keep their version, because the organizer has changed them since, or scheduling refuses: {}",
+        counts_.not_replaced));
+  }
   return {};
 }
 
@@ -69,7 +75,7 @@ Result<> CollectionRestore::UndeleteNewerVersions(const std::set<std::string>& u
     for (const json::object& item : RowsOf(page, "items")) {
       const bool is_saved =
           item.contains("uid") ? uids.contains(TextOf(item, "uid")) : folders.erase(TextOf(item, "collection")) > 0;
-      if (is_saved) ids.emplace_back(NumberOf(item, "id"));
+      if (is_saved && TextOf(item, "state") != "replaced") ids.emplace_back(NumberOf(item, "id"));
     }
     for (json::object request{{"address", address_}, {"ids", ids}}; !ids.empty();) {
       ASSIGN_OR_RETURN(const json::object answer, node_->Call(admin::op::CalendarUndelete::kDeclaration.name, request));
@@ -106,14 +112,17 @@ Result<> CollectionRestore::Restore(const store::Mailbox& mailbox, const std::ve
 }
 
 Result<> CollectionRestore::Send(const store::Mailbox& mailbox, collections::LostObjects* batch) {
-  ASSIGN_OR_RETURN(const json::object answer,
-                   node_->CallWithBody(admin::op::CalendarRestore::kDeclaration.name, {{"address", address_}},
-                                       {base::EncodeRecord(*batch)}));
+  json::object request{{"address", address_}};
+  if (replaces_) request["replace"] = true;
+  ASSIGN_OR_RETURN(const json::object answer, node_->CallWithBody(admin::op::CalendarRestore::kDeclaration.name,
+                                                                  request, {base::EncodeRecord(*batch)}));
   batch->objects.clear();
   counts_.collections += NumberOf(answer, "collections");
   counts_.objects += NumberOf(answer, "objects");
   counts_.were_there += NumberOf(answer, "were_there");
   counts_.damaged += NumberOf(answer, "damaged");
+  counts_.replaced += NumberOf(answer, "replaced");
+  counts_.not_replaced += NumberOf(answer, "not_replaced");
   uid_validities_[mailbox.uid_validity] = static_cast<std::uint32_t>(NumberOf(answer, "uid_validity"));
   return {};
 }

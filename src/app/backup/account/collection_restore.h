@@ -25,8 +25,9 @@ class CollectionRestore {
   CollectionRestore(TransferNode* node, std::string address, backup::AccountReader* reader, ImportRun::Listener tell)
       : node_(node), address_(std::move(address)), reader_(reader), tell_(std::move(tell)) {}
 
+  // With `replaces`, an object that has changed gets the backup's version, as by scheduling::RevertObject().
   // Errors: those of the node and of the backup's target. What is damaged in the backup is told and counted.
-  base::Result<> Run();
+  base::Result<> Run(bool replaces);
 
   const collections::Recovered& counts() const { return counts_; }
   // Of each collection that the node has now: its UIDVALIDITY in the backup, and the one there.
@@ -43,6 +44,7 @@ class CollectionRestore {
   std::string address_;
   backup::AccountReader* reader_;
   ImportRun::Listener tell_;
+  bool replaces_ = false;
   std::set<std::string> sent_uids_;
   collections::Recovered counts_;
   std::map<std::uint32_t, std::uint32_t> uid_validities_;

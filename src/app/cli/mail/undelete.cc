@@ -128,9 +128,24 @@ Result<> ListDeletedObjects(CommandCall* call) {
   ASSIGN_OR_RETURN(call->arguments["since"], SecondsOfMoment(call->Text("time")));
   return Table("items", {{"ID", "id"},
                          {"DELETED", "deleted", TimeCell},
+                         {"STATE", "state"},
                          {"COLLECTION", "collection"},
                          {"TITLE", "title"},
                          {"UID", "uid"}})(call);
+}
+
+std::string TextOfUndeletedObjects(const json::object& total, bool replaces) {
+  const std::string undeleted = fmt::format("undeleted events and cards: {}; calendars and address books: {}\n",
+                                            NumberOf(total, "objects"), NumberOf(total, "collections"));
+  if (replaces) {
+    return fmt::format(
+        "{}given an earlier version: {}\n"
+        "left as they are, because the organizer has changed them since, or scheduling refuses: {}\n",
+        undeleted, NumberOf(total, "replaced"), NumberOf(total, "not_replaced"));
+  }
+  const std::uint64_t left_out = NumberOf(total, "were_there");
+  return fmt::format("{}left out, because the account has their name or UID, or the room is taken: {}\n{}", undeleted,
+                     left_out, left_out > 0 ? "--replace gives an event or card an earlier version\n" : "");
 }
 
 // Repeats the call until nothing is left.
@@ -140,16 +155,11 @@ Result<> UndeleteObjects(CommandCall* call) {
   json::object total;
   do {
     ASSIGN_OR_RETURN(const json::object answer, call->Call(arguments));
-    for (const char* const name : {"collections", "objects", "were_there", "damaged"})
+    for (const char* const name : {"collections", "objects", "were_there", "damaged", "replaced", "not_replaced"})
       total[name] = NumberOf(total, name) + NumberOf(answer, name);
     arguments["after"] = TextOf(answer, "next");
   } while (arguments["after"] != "");
-  if (!call->PrintsJson(total)) {
-    call->invocation.Print(
-        fmt::format("undeleted events and cards: {}; calendars and address books: {}\n"
-                    "left out, because the account has their name or UID, or the room is taken: {}\n",
-                    NumberOf(total, "objects"), NumberOf(total, "collections"), NumberOf(total, "were_there")));
-  }
+  if (!call->PrintsJson(total)) call->invocation.Print(TextOfUndeletedObjects(total, call->Flag("replace")));
   if (NumberOf(total, "damaged") == 0) return {};
   return base::Error(base::Errc::kCorrupt,
                      fmt::format("damaged objects, which only `posthorn restore --account` brings back: {}",

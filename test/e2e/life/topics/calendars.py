@@ -1,4 +1,4 @@
-"""Users put, change, move and delete events and cards, and share their collections. An operator undeletes."""
+"""Users put, change, move and delete events and cards, and share their collections. An operator undeletes and reverts."""
 
 from life.dav_model import HOMES, content_of, with_dav
 from life.driver import Site
@@ -23,6 +23,16 @@ def undelete_object(life: Life) -> None:
     account, uid = life.one_of((account, uid) for account in life.model.accounts.values() for uid in account.deleted_objects)
     account.objects[uid] = account.deleted_objects.pop(uid)
     life.step(Call(undelete, account.address, uid))
+
+
+@operation()
+def overwrite_and_revert_object(life: Life) -> None:
+    user, uid = life.one_of((user, uid) for user in life.model.users() for uid, item in user.objects.items() if not item.parties)
+    earlier = user.objects[uid]
+    user.objects[uid] = earlier._replace(version=life.new_name("version"))
+    life.step(Call(put, user.address, user.address, uid, user.objects[uid]))
+    user.objects[uid] = earlier
+    life.step(Call(revert, user.address, uid, earlier.version))
 
 
 @operation()
@@ -118,3 +128,8 @@ def undelete(site: Site, address: str, uid: str | None) -> None:
     """The latest deletion of that object, or without one of a collection."""
     latest = next(row for row in site.rows("calendar.deleted", "items", address=address) if row.get("uid") == uid)
     site.command("calendar.undelete", address=address, ids=[latest["id"]])
+
+
+def revert(site: Site, address: str, uid: str, version: str) -> None:
+    kept = next(row for row in site.rows("calendar.deleted", "items", address=address) if (row.get("uid"), row["title"]) == (uid, version))
+    site.command("calendar.undelete", address=address, ids=[kept["id"]], replace=True)
