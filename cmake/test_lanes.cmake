@@ -5,7 +5,7 @@
 #   busy     all others
 set(POSTHORN_WAITING_TESTS cluster_member_test history_test mffs_device_test replog_test e2e_cluster e2e_cluster_queue
   e2e_cluster_failover e2e_disk_full e2e_disk_stall e2e_gateway e2e_external_filters e2e_quarantine e2e_failing_servers e2e_imap_clients e2e_outgoing
-  e2e_certbot e2e_lmtp e2e_cluster_links e2e_queue_commands e2e_scrub e2e_search_index e2e_spool e2e_transfer
+  e2e_certbot e2e_findings e2e_lmtp e2e_cluster_links e2e_queue_commands e2e_scrub e2e_search_index e2e_spool e2e_transfer
   e2e_erase e2e_migration e2e_cluster_equals e2e_ldap e2e_sql e2e_oauth e2e_acme e2e_cluster_commands e2e_cluster_layout
   e2e_mx e2e_tls_policy e2e_forwarding e2e_implicit_labels released_check e2e_lifecycle e2e_backup_targets e2e_cluster_restore e2e_setup e2e_jmap_sending
   e2e_jmap_push e2e_jmap_web_push e2e_cluster_scaling e2e_media e2e_active_directory e2e_backup e2e_restored_access e2e_backup_cut

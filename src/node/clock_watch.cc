@@ -51,12 +51,12 @@ ClockWatch::ClockWatch(World world) : world_(std::move(world)) {
 
 async::Task<void> ClockWatch::NoteStart() {
   is_started_ = true;
-  if (const auto saved = co_await SaveAndLogJump(); !saved) LogFailure(saved.error());
+  has_saved_start_ = (co_await SaveAndLogJump()).has_value();
 }
 
 std::vector<service::Job> ClockWatch::Jobs() {
   return {{.name = "clock file",
-           .first_after = kClockSavedEvery,
+           .first_after = has_saved_start_ ? kClockSavedEvery : std::chrono::minutes(0),
            .watches = [this] { return CountNews(); },
            .log_failure = [this](const base::Error& error) { LogFailure(error); },
            .run = [this] { return SaveAndLogJump(); }}};

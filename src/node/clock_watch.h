@@ -49,6 +49,7 @@ class ClockWatch final : public service::Service {
 
   const World world_;
   bool is_started_ = false;
+  bool has_saved_start_ = false;
   std::uint64_t news_ = 0;
   std::optional<base::CheckedClock::Jump> logged_;
 };

@@ -55,6 +55,7 @@ PLANTED = {
     "training from the console": ("admin/console/x.cc", "filter::LabelledMails mails;\n", "goes around"),
     "the store from JMAP": ("jmap/email/x.cc", "auto value = context->client()->GetValue(id, name);\n", "goes around"),
     "a move from JMAP's sending": ("jmap/submission/x.cc", "auto moved = client_->Move(from, uids, to);\n", "goes around"),
+    "all parts in a service": ("node/x.cc", "class X {\n  Node::Parts* const parts_;\n};\n", "keeps Node::Parts"),
     "no pragma once": ("base/x.h", "#include <string>\n", "lacks #pragma once"),
     "own header second": ("mail/address.cc", '#include <string>\n#include "mail/address.h"\n', "first"),
     "own header missing": ("mail/address.cc", "int x;\n", "first"),

@@ -4,6 +4,7 @@
   - No include goes up a level, none goes sideways to another folder of its level.
   - A third-party library stays in the folders that contain it.
   - The protocols reach mail only through the mail service.
+  - No class keeps the parts of the whole node.
   - Pure folders know nothing of Asio, coroutines or the disk.
   - Each header has #pragma once; each foo.cc includes its own foo.h first; includes are written by path from src/.
   - The large modules and test/e2e stay divided into folders of about 30 files.
@@ -187,6 +188,13 @@ def bypass_errors(source):
             yield number, f'"{match[0]}" goes around the mail service; use {service}'
 
 
+def parts_errors(source):
+    """The members that point to all parts of the node (docs/design/services.md)."""
+    for number, line in enumerate(source.text.splitlines(), 1):
+        if re.match(r" +(const )?Node::Parts[*&] (const )?\w+( = nullptr)?;", line):
+            yield number, "keeps Node::Parts; give the class what it needs in a World"
+
+
 def check_file(root, source):
     if source.folder is None:
         yield 1, f"lies in no folder of the layers; add its folder to LEVELS in {pathlib.Path(__file__).name}"
@@ -202,6 +210,7 @@ def check_file(root, source):
         if error is not None:
             yield number, error
     yield from bypass_errors(source)
+    yield from parts_errors(source)
     yield from shape_errors(root, source)
 
 

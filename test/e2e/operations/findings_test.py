@@ -94,6 +94,22 @@ class ClusterTest(ScheduleCase):
         await_at_all([])
         await_metric(0)
 
+    def test_a_job_that_keeps_failing_at_one_node_shows_at_every_other(self) -> None:
+        def failing(asked: ClusterNode) -> list[tuple[str, list[int]]]:
+            return [(row["subject"], detail["nodes"]) for row in findings_of(asked, "job_failing") for detail in row["details"]]
+        self.start()
+        home = settle(self.nodes)
+        (victim,) = (node for node in self.nodes if node not in (home, self.node))
+        self.assertEqual(victim.stop(), 0)
+        path = pathlib.Path(victim.folder, "clock-history")
+        path.unlink()
+        (path / "in the way").mkdir(parents=True)
+        victim.start()
+        self.assertEqual(failing(victim), [])
+        wait_until(lambda: failing(home), "the finding, which takes a minute", 60 + PATIENCE)
+        self.assertEqual([failing(node) for node in self.nodes], [[("clock file", [victim.number])]] * 3)
+        self.assertIn(f'on node {victim.number}, the job "clock file" keeps failing', self.node.run("status", check=False).stdout)
+
     def test_a_lost_node_is_mailed_once_for_the_site(self) -> None:
         def mailed() -> list[str]:
             """Other findings of a slow failover may share these mails."""
