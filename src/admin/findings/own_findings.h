@@ -36,7 +36,7 @@ class OwnFindings {
   static constexpr Patience kBrief{std::chrono::milliseconds(0), std::chrono::milliseconds(300)};
   // For the questions of other nodes, of which there may be many.
   static constexpr Patience kRecent{std::chrono::milliseconds(5000), kBrief.wait_max};
-  // For the rounds of other nodes. This node's own rounds run the checks, so these do only if its rounds have stalled.
+  // The rounds of other nodes use this. They run the checks only if this node's own rounds have stalled.
   static constexpr Patience kOfLastRound{std::chrono::minutes(10), kBrief.wait_max};
 
   // A check that takes longer than `check_time_max` keeps its previous findings, and adds kChecksLate.

@@ -51,16 +51,16 @@ class AccountService final : public service::Service {
     const NodeConfig* config = nullptr;
     const base::Clock* clock = nullptr;
     gateway::Client* mail = nullptr;
-    gateway::Router* router = nullptr;  // Null: the node cannot come into a cluster.
+    gateway::Router* router = nullptr;  // It is null if the node cannot come into a cluster.
     collections::Collections* collections = nullptr;
     async::WorkerPool* worker = nullptr;
     base::MetricsRegistry* metrics = nullptr;
     std::function<bool()> is_coordinator;
     std::function<bool()> has_used_log;
-    std::function<async::Task<base::Result<bool>>()> has_any_account;  // In this node's own store.
+    std::function<async::Task<base::Result<bool>>()> has_any_account;  // It asks this node's own store.
     std::function<const cluster::member::Member*()> member;            // Returns null outside a cluster.
     std::function<std::shared_ptr<const routing::AddressBook>()> addresses;
-    std::function<std::string()> secret;  // The same on all nodes.
+    std::function<std::string()> secret;  // It is the same on all nodes.
     std::function<accounts::Notices::Sender()> sender_of_notices;
     std::function<async::Task<base::Result<>>()> check_ready;  // As in accounts::Logins.
     // These two make the other parts of the node go by the site table.
@@ -93,7 +93,7 @@ class AccountService final : public service::Service {
 
   // Call it before Start(), and after all other commands have been added, since the API is made from the table.
   void AddCommands(const CommandWorld& later);
-  // After a reload. `domains` are those of mail.domains.
+  // A reload calls this. `domains` are those of mail.domains.
   void Set(const AccountServers& servers, const std::vector<std::string>& domains);
 
   void Start() override;

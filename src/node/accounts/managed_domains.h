@@ -45,7 +45,7 @@ class ManagedDomains {
 
   // Reads the list anew if it has changed.
   async::Task<base::Result<>> Read();
-  // The same, and then the queue and the other parts follow it. They follow the site table even after an error.
+  // Reads it too, and makes the queue and the other parts follow it. They follow the site table even after an error.
   async::Task<base::Result<>> Follow();
 
  private:

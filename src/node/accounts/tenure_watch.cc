@@ -53,7 +53,7 @@ Task<Result<>> MarkConfiguredArchive(const accounts::Site* site, std::string arc
                                                                   });
 }
 
-// Empty: the configuration names none.
+// Returns an empty string if the configuration names none.
 std::string ConfiguredArchiveOf(const accounts::Site* site) {
   const std::vector<std::string> archives = site->addresses()->ArchivesOf({});
   return archives.empty() ? std::string() : archives.front();

@@ -42,7 +42,7 @@ class ConsoleService final : public service::Service {
 
   explicit ConsoleService(const World& world);
 
-  // Before the API is made from the table. `labels` may be null.
+  // Call it before the API is made from the table. `labels` may be null.
   void AddCommands(admin::CommandTable* table, const admin::UserCommands* users, filter::Labels* labels);
   void SetIsOn(bool is_on) { is_on_ = is_on; }
 

@@ -15,7 +15,7 @@ namespace node {
 async::Task<base::Result<>> MailAdministrators(const accounts::Site* site, std::string postmaster, std::string subject,
                                                std::string text);
 
-// MailAdministrators() for one site.
+// This is MailAdministrators(), bound to one site.
 using AdministratorMail = std::function<async::Task<base::Result<>>(std::string subject, std::string text)>;
 
 }  // namespace node

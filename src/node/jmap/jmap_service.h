@@ -51,7 +51,7 @@ class JmapService final : public service::Service {
     const base::Clock* clock = nullptr;
     replog::Log* log = nullptr;
     store::MailStore* store = nullptr;
-    const mailboxes::Services* mail = nullptr;  // That of IMAP, so both train the filter alike.
+    const mailboxes::Services* mail = nullptr;  // IMAP uses it too, so both train the filter alike.
     AccountService* accounts = nullptr;
     auth::Authenticator* authenticator = nullptr;
     const cluster::member::Cluster* cluster = nullptr;
@@ -105,7 +105,7 @@ class JmapService final : public service::Service {
   jmap::WebPush web_push_;
   SendingService sending_;
   jmap::DrainCount drains_{0};
-  std::uint64_t request_bytes_peak_ = 0;  // Since memory was last returned.
+  std::uint64_t request_bytes_peak_ = 0;  // It starts anew when memory is returned.
   bool has_started_ = false;
 };
 

@@ -44,7 +44,7 @@ class DeletedLimit {
   async::Task<base::Result<>> Review(std::set<replog::PartitionId> partitions, std::uint64_t bytes_allowed);
 
   const World world_;
-  std::uint64_t lowest_since_review_ = 0;  // Of the volume's live bytes.
+  std::uint64_t lowest_since_review_ = 0;  // It counts the volume's live bytes.
   std::map<store::AccountId, store::ExcessiveAccount> excessive_;
 };
 

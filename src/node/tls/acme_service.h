@@ -85,8 +85,8 @@ class AcmeService final : public service::Service, private acme::Responder {
   async::Task<base::Result<>> ChangeRecord(std::string action, acme::Challenge challenge);
 
   const World world_;
-  NodeConfig
-      config_;  // Changes in the same moment as the certificates of a reload, which the node's own copy does not.
+  // This copy changes in the same moment as the certificates of a reload, which the node's own does not.
+  NodeConfig config_;
   AcmeAccess access_;
   // Owners: this and the transport of each request.
   const std::shared_ptr<net::AddressMemory> answering_ = std::make_shared<net::AddressMemory>();
