@@ -55,7 +55,7 @@ struct Job {
   std::string_view name;  // Findings and the log show it.
   // A run goes on if the node ceases to be the coordinator, so two nodes may briefly run the same job.
   Where where = Where::kEveryNode;
-  // The first run is due this long after the start, and again after the node has become the coordinator.
+  // The first run is due this long after the start. In a new term, a coordinator's job is due within this time.
   Duration first_after{0};
   // After an error, the pause doubles from the least to the most. A wake-up shortens it to the least.
   Duration retry_min = std::chrono::seconds(1);

@@ -101,6 +101,7 @@ void DomainUpkeep::SetConfigured(const std::vector<std::string>& domains) {
   if (domains == configured_) return;
   dropped_.insert(configured_.begin(), configured_.end());
   configured_ = domains;
+  is_comparison_due_ = true;
   reloaded_.Wake();
 }
 
@@ -192,11 +193,17 @@ Task<Result<service::NextRun>> DomainUpkeep::ContinueRenames() {
 }
 
 Task<Result<service::NextRun>> DomainUpkeep::FollowConfiguration() {
+  // A new term is no reason to compare: the node may not have the newest shared configuration yet.
+  if (!is_comparison_due_) co_return service::NextRun::WhenWoken();
   // The job does not watch `may_write`, because a join would then wake it before the shared configuration has come.
   if (!world_.may_write()) co_return service::NextRun::After(std::chrono::seconds(1));
   std::set<std::string> dropped = std::exchange(dropped_, {});
+  is_comparison_due_ = false;
   const Result<> ended = co_await EndUnconfigured(dropped);
-  if (!ended) dropped_.merge(dropped);
+  if (!ended) {
+    dropped_.merge(dropped);
+    is_comparison_due_ = true;
+  }
   CO_RETURN_IF_ERROR(ended);
   co_return service::NextRun::WhenWoken();
 }

@@ -54,6 +54,7 @@ class DomainUpkeep {
   std::string continued_;                        // The old name of the rename that this node is working on.
   std::vector<std::string> configured_;
   std::set<std::string> dropped_;  // Were configured before a reload, and may have no row yet.
+  bool is_comparison_due_ = true;
   service::Trigger begun_;
   service::Trigger reloaded_;
 };
