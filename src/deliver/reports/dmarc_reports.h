@@ -83,7 +83,7 @@ class DmarcReports final : public service::Service {
   base::WallTime begin_{};  // Of what is counted now.
   Period waiting_;          // It has ended, and its reports are not all sent.
   base::SteadyTime next_attempt_{};
-  int attempts_ = 0;  // To send `waiting_`.
+  int attempts_ = 0;  // Counts the attempts to send `waiting_`.
   bool is_loaded_ = false;
   bool has_kept_ = false;
   service::Trigger settings_changed_;

@@ -61,7 +61,7 @@ class Campaigns final : public service::Service {
   filter::RecentCopies copies_;
   campaign::Sweeper sweeper_;
   campaign::TrapAccount traps_;
-  std::unique_ptr<Withdrawals> withdrawals_;  // Null until MakeWithdrawals().
+  std::unique_ptr<Withdrawals> withdrawals_;  // It is null until MakeWithdrawals().
 };
 
 }  // namespace node

@@ -31,7 +31,7 @@ using filter::known::Minute;
 constexpr std::size_t kUnsavedAccountsMax = 100'000;
 constexpr std::size_t kRecordWritesAtOnce = 64;
 constexpr std::size_t kRecordReadsAtOnceMax = 2000;
-// Writes fail for as long as a partition has no leader, or a node of the cluster is too old for account values.
+// Writes fail for as long as a partition has no leader, or the volume is full.
 constexpr std::chrono::seconds kRecordWritesAgainAfter{30};
 
 std::uint64_t DigestOfCorrespondent(std::string_view address) {

@@ -66,7 +66,7 @@ class BootedSystem:
         return ["nsenter", "--target", str(self.process_1()), *NAMESPACES, "--net", "env", f"PATH={ENVIRONMENT['PATH']}", *command]
 
     def install(self, *packages):
-        """With this machine's network, for what the packages depend on."""
+        """Installs the packages with this machine's network, which apt needs for their dependencies."""
         return self._enter(NAMESPACES, ["apt-get", "-qq", "install", "-y", "--no-install-recommends", *packages], {})
 
     def process_1(self):
