@@ -131,11 +131,14 @@ std::optional<Table> ReadHeadings(const mail::CsvRow& row) {
   }();
   // "Home Address" is the street for Thunderbird, and the whole address in a file that has a column for the street.
   const bool has_street = std::ranges::count(row.cells, std::string("homestreet"), HeadingKey) > 0;
+  // Thunderbird's "Birth Day" has the key of "Birthday".
+  const bool has_birth_parts = std::ranges::count(row.cells, std::string("birthmonth"), HeadingKey) > 0;
   Table table;
   for (const std::string& cell : row.cells) {
     const std::string key = HeadingKey(table.headings.emplace_back(mail::Trim(cell)));
     const auto [first, last] = kByHeading.equal_range(has_street && key == "homeaddress" ? std::string() : key);
     const auto free = std::find_if(first, last, [&](const auto& known) {
+      if (has_birth_parts && known.second->property == "BDAY") return false;
       return known.second->property.empty() || std::ranges::count(table.columns, known.second) == 0;
     });
     table.columns.push_back(free == last ? nullptr : free->second);
