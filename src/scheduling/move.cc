@@ -1,9 +1,11 @@
 #include "scheduling/move.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 
 #include "accounts/site.h"
+#include "collections/access.h"
 #include "scheduling/memory.h"
 #include "scheduling/own_calendars.h"
 #include "scheduling/room_privacy.h"
@@ -32,6 +34,16 @@ Result<itip::Plan> PlanMove(const itip::Meeting& original, const itip::Meeting& 
   return plan;
 }
 
+Task<Result<bool>> MayChangeCopy(const World* world, store::AccountId user, Located copy) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await world->mail()->FindAccount(user));
+  const collections::Access access(world->collections, {account.address, user});
+  ASSIGN_OR_CO_RETURN(const std::vector<collections::View> views, co_await access.List());
+  co_return std::ranges::any_of(views, [&copy](const collections::View& view) {
+    return view.collection.mailbox.id == copy.calendar->mailbox().id &&
+           view.CheckWrite(copy.object.get(), nullptr).has_value();
+  });
+}
+
 Task<Result<>> SendFromOrigin(const World* world, const Move::Arrival* arrival) {
   ASSIGN_OR_CO_RETURN(const OwnCalendars calendars, co_await OwnCalendars::Open(world, arrival->origin));
   ASSIGN_OR_CO_RETURN(collections::IndexPtr index, co_await calendars.FindDefault());
@@ -58,6 +70,9 @@ Task<Result<std::optional<Move::Messages>>> Move::EndWithDeletion(const itip::Me
   ASSIGN_OR_CO_RETURN(const OwnCalendars calendars, co_await OwnCalendars::Open(world_, successor->id));
   const Located at = calendars.FindByUid(uid_);
   if (at.object == nullptr) co_return std::nullopt;
+  // The object with that UID need not be the one that the user has stored.
+  ASSIGN_OR_CO_RETURN(const bool may_change, co_await MayChangeCopy(world_, user_, at));
+  if (!may_change) co_return std::nullopt;
   const bool is_mere_copy = at.object->schedule_tag.empty();
   itip::ChangeContext context = roster_->ContextOf(owner_.address);
   if (!context.is_own(itip::AddressOf(original->organizer())))

@@ -114,6 +114,15 @@ TEST_F(DavMoves, AreNotMadeOfACopyThatSomebodyElseHasStored) {
   EXPECT_EQ(SentBy(bob_), (Subjects{"Invitation", "Cancelled"}));
 }
 
+TEST_F(DavMoves, AreNotMadeOfAnEventThatTheUserMayNotChange) {
+  Send("PUT", shared_, Invite());
+  const std::string secret = collections::TestEvent("m", "Dentist", "CLASS:PRIVATE\r\n");
+  Put(DefaultOf(ann_), "m.ics", secret);
+  Send("DELETE", own_);
+  EXPECT_EQ(Get(DefaultOf(ann_), "m.ics"), secret);
+  EXPECT_EQ(SentBy(bob_), (Subjects{"Invitation", "Cancelled"}));
+}
+
 TEST_F(DavMoves, ToAGuestAreRefused) {
   EXPECT_EQ(BriefOf(Send("PUT", shared_, Invite("ann@example.test"))), "409 C:unique-scheduling-object-resource");
 }
