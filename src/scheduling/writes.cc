@@ -1,5 +1,6 @@
 #include "scheduling/writes.h"
 
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <utility>
@@ -31,6 +32,10 @@ class CalendarWrite {
     uid_ = object.summary.uid;
     calendar_ = object.root;
     CO_RETURN_IF_ERROR(co_await Begin());
+    if (IsOutdatedForGuest()) {
+      co_return std::expected<Stored, Refused>(std::unexpect,
+                                               Refused{{}, "the organizer has changed or cancelled the meeting since"});
+    }
     if (has_former()) ReplaceFormer();
     ASSIGN_OR_CO_RETURN(MaybeRefused refused, co_await (is_new_with_organizer_ ? ScheduleArrival() : SchedulePut()));
     if (!refused) {
@@ -116,13 +121,31 @@ class CalendarWrite {
     return HasInvited(*sent.organizer()) || roster_.IsOf(sending_.writer)(organizer);
   }
 
+  bool ReplacesGuestsCopy() const {
+    return has_former() && before_.organizer() != nullptr &&
+           roster_.OwnerOf(itip::AddressOf(before_.organizer())) != owner_.address;
+  }
+
+  // A client that has not synchronized may answer an earlier mail, which must not undo what the organizer has sent
+  // since.
+  bool IsOutdatedForGuest() const {
+    if (!ReplacesGuestsCopy()) return false;
+    const itip::Meeting sent(calendar_);
+    return std::ranges::any_of(sent.parts(), [this](const auto& keyed) {
+      const auto rank = [](const vobject::Component& part) {
+        return std::pair(itip::VersionOf(part).sequence, itip::IsCancelled(part));
+      };
+      const auto stored = before_.parts().find(keyed.first);
+      return stored != before_.parts().end() && rank(keyed.second) < rank(stored->second);
+    });
+  }
+
   void ReplaceFormer() {
     const Located& former = write_.former;
     if (former.calendar->mailbox().id != write_.calendar->mailbox().id)
       transaction_.edits.push_back({.index = former.calendar});
     transaction_.edits.back().deletes.push_back(former.object->name);
-    if (before_.organizer() == nullptr || roster_.OwnerOf(itip::AddressOf(before_.organizer())) == owner_.address)
-      return;
+    if (!ReplacesGuestsCopy()) return;
     // A guest's client that answers a mail knows only the instances in that mail, and must not decline the others.
     const itip::Meeting sent(calendar_);
     const std::set<vobject::Time> excluded = sent.ExcludedDates();

@@ -145,6 +145,14 @@ TEST_F(DavMoves, AnAnswerBeforeASyncChangesOnlyItsInstance) {
   EXPECT_EQ(SentBy(bob_), (Subjects{"Accepted"}));
 }
 
+TEST_F(DavMoves, AnAnswerBeforeASyncUndoesNoCancellation) {
+  const std::string answer = Weekly("pat@far.test", "bob@example.test", "ACCEPTED");
+  Put(DefaultOf(bob_), "mailed.ics",
+      With(Weekly("pat@far.test", "bob@example.test"), "RRULE", "SEQUENCE:1\r\nSTATUS:CANCELLED\r\nRRULE"));
+  EXPECT_EQ(Send("PUT", own_, answer).status, 409u);
+  EXPECT_THAT(Get(DefaultOf(bob_), "mailed.ics"), testing::HasSubstr("STATUS:CANCELLED"));
+}
+
 TEST_F(DavMoves, OnlyThunderbirdsAnswerIsSentDespiteItsScheduleAgent) {
   const std::string answer =
       With(Weekly("pat@far.test", "bob@example.test", "ACCEPTED"), "ORGANIZER", "ORGANIZER;SCHEDULE-AGENT=CLIENT");
