@@ -152,6 +152,21 @@ class CalendarWrite {
     for (const auto& [key, part] : before_.parts()) {
       if (!sent.parts().contains(key) && !(key && excluded.contains(*key))) calendar_.components.push_back(part);
     }
+    if (calendar_.components.size() > sent.frame().components.size() + sent.parts().size()) KeepFormerZones();
+    // The mail does not know that the guest has made the meeting private.
+    for (vobject::Component& part : calendar_.components) {
+      const bool is_public =
+          vobject::IsEventOrTask(part) && (part.Find("CLASS") == nullptr || part.Has("CLASS", "PUBLIC"));
+      if (is_public && former.object->summary.is_private) part.Set("CLASS", "PRIVATE");
+    }
+  }
+
+  void KeepFormerZones() {
+    for (const vobject::Component& zone : before_.frame().components) {
+      const auto is_same = [&zone](const vobject::Component& one) { return one.Value("TZID") == zone.Value("TZID"); };
+      if (zone.name == "VTIMEZONE" && std::ranges::none_of(calendar_.components, is_same))
+        calendar_.components.insert(calendar_.components.begin(), zone);
+    }
   }
 
   Task<Result<>> CommitPut() {

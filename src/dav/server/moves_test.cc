@@ -145,6 +145,13 @@ TEST_F(DavMoves, AnAnswerBeforeASyncChangesOnlyItsInstance) {
   EXPECT_EQ(SentBy(bob_), (Subjects{"Accepted"}));
 }
 
+TEST_F(DavMoves, AnAnswerBeforeASyncLeavesTheMeetingPrivate) {
+  Put(DefaultOf(bob_), "mailed.ics",
+      With(Weekly("pat@far.test", "bob@example.test"), "RRULE", "CLASS:PRIVATE\r\nRRULE"));
+  EXPECT_EQ(Send("PUT", own_, Weekly("pat@far.test", "bob@example.test", "ACCEPTED")).status, 201u);
+  EXPECT_THAT(Get(DefaultOf(bob_), "m.ics"), testing::HasSubstr("CLASS:PRIVATE"));
+}
+
 TEST_F(DavMoves, AnAnswerBeforeASyncUndoesNoCancellation) {
   const std::string answer = Weekly("pat@far.test", "bob@example.test", "ACCEPTED");
   Put(DefaultOf(bob_), "mailed.ics",
