@@ -77,9 +77,10 @@ bool MatchesCriteria(const PersonRow& row, const PeopleQuery& query) {
   if (query.only_locked && !row.is_locked) return false;
   if (query.only_offboarded && !row.is_offboarded()) return false;
   if (query.only_colleagues && (row.is_locked || row.details.is_archive)) return false;
-  const bool is_in_domains =
-      query.domains.empty() || std::ranges::binary_search(query.domains, mail::DomainOf(address), std::less<>()) ||
-      (query.with_rooms_for && std::ranges::count(row.details.room_domains, *query.with_rooms_for) > 0);
+  const bool is_in_domains = query.domains.empty() ||
+                             std::ranges::binary_search(query.domains, mail::DomainOf(address), std::less<>()) ||
+                             (query.with_rooms_for && row.details.is_room &&
+                              std::ranges::count(row.details.room_domains, *query.with_rooms_for) > 0);
   if (!is_in_domains) return false;
   return address.contains(query.address_part) && MatchesPrivateCriteria(row, query);
 }

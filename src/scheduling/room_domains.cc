@@ -12,7 +12,8 @@ namespace scheduling {
 async::Task<base::Result<bool>> ServesDomain(gateway::Client* mail, store::Account account, std::string domain) {
   if (domain == mail::DomainOf(account.address)) co_return true;
   ASSIGN_OR_CO_RETURN(const accounts::Profile profile, co_await accounts::ReadProfile(mail, std::move(account)));
-  co_return std::ranges::count(profile.room_domains, accounts::IdentityOfDomain(mail->site_table(), domain).id) > 0;
+  co_return profile.is_room&& std::ranges::count(profile.room_domains,
+                                                 accounts::IdentityOfDomain(mail->site_table(), domain).id) > 0;
 }
 
 }  // namespace scheduling
