@@ -46,7 +46,7 @@ class Memory {
                                                      std::string organizer);
   static async::Task<base::Result<Memory>> OfOrganizer(gateway::Client* mail, store::AccountId account,
                                                        std::string address);
-  // In the place of a floor, this one has the number of an account and a time (Move::Begin).
+  // In the place of a floor, the memory of a move has the number of an account and a time (Move::Begin).
   static async::Task<base::Result<Memory>> OfMove(gateway::Client* mail, store::AccountId account, std::string uid);
   // This one only serves to put the account's bookings in an order (OwnCalendars::Guard).
   static async::Task<base::Result<Memory>> OfBookings(gateway::Client* mail, store::AccountId account);

@@ -115,7 +115,7 @@ Task<Result<std::optional<Move::Arrival>>> Move::EndWithCopy(const itip::Meeting
   co_return std::optional(std::move(arrival));
 }
 
-// Only this is repeated after a conflict, because the whole request would find the copy's name taken.
+// Only the sending is repeated after a conflict, because the whole request would find the copy's name taken.
 Task<Result<>> Move::Announce(Arrival arrival) const {
   co_return co_await collections::RetryOnConflict<void>(std::bind_front(SendFromOrigin, world_, &arrival));
 }

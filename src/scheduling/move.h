@@ -16,7 +16,8 @@ namespace scheduling {
 // the account of the user who makes it. The second finds it there, and makes the copy's owner the organizer. The mail
 // comes from the former organizer, because attendees accept a change from nobody else.
 //
-// One attempt at one step. Thread: the roster's. Borrows world and roster. Errors: those of CommitAndSend().
+// An object makes one attempt at one step. Thread: the roster's. Borrows world and roster. Errors: those of
+// CommitAndSend().
 class Move {
  public:
   static constexpr std::chrono::minutes kStepsApartMax{10};
@@ -34,9 +35,9 @@ class Move {
   async::Task<base::Result<std::optional<Messages>>> EndWithDeletion(const vobject::itip::Meeting* original) const;
 
   struct Arrival {
-    vobject::Component calendar;  // What is stored instead of the copy.
+    vobject::Component calendar;  // This calendar is stored instead of the copy.
     store::AccountId origin;
-    Sending sending;  // For Announce(), once the calendar is stored.
+    Sending sending;  // Announce() sends this mail once the calendar is stored.
   };
   // Returns nothing unless the user has just cancelled the meeting by deleting it in another account.
   async::Task<base::Result<std::optional<Arrival>>> EndWithCopy(const vobject::itip::Meeting* copy) const;

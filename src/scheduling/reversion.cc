@@ -70,7 +70,7 @@ Task<Result<Reversion>> RevertEvent(const World* world, Located at, std::string 
   co_return put && put->has_value() ? Reversion::kDone : Reversion::kRefused;
 }
 
-// One attempt, in the first of the collections that has the UID.
+// Makes one attempt, in the first of the collections that has the UID.
 Task<Result<Reversion>> RevertInFirstPlace(const World* world, const std::vector<collections::Collection>* places,
                                            const collections::NewObject* earlier) {
   for (const collections::Collection& place : *places) {

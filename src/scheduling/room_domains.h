@@ -7,7 +7,7 @@
 
 namespace scheduling {
 
-// Says whether it is the account's own domain, or the account is a room that has been granted to it.
+// Says whether the domain is the account's own, or the account is a room that has been granted to it.
 // Thread: any. Borrows the client. Errors: those of the client.
 async::Task<base::Result<bool>> ServesDomain(gateway::Client* mail, store::Account account, std::string domain);
 

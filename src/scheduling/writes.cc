@@ -112,7 +112,7 @@ class CalendarWrite {
     co_return refused;
   }
 
-  // Such a copy would pass for the guest's own, and the deletion that follows would cancel the meeting.
+  // The organizer's copy would pass for the guest's, and the deletion that follows would cancel the meeting.
   bool IsOrganizersCopyForGuest() const {
     const itip::Meeting sent(calendar_);
     const std::string organizer = itip::AddressOf(sent.organizer());

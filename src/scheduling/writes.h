@@ -24,7 +24,7 @@ struct Write {
   bool keeps_answers = false;
   // Of a delete: false if it has "Schedule-Reply: F" (RFC 6638 §8.1).
   bool sends_reply = true;
-  // Of a put under a new name: the object of the same account whose next version it is. That one is deleted.
+  // A put under a new name is the next version of this object of the same account, which it deletes.
   Located former{};
 };
 

@@ -70,7 +70,7 @@ std::optional<Property> CompleteParameters(std::string line, std::string_view* r
 bool ContinueValue(std::string_view line, std::size_t line_breaks, Property* last) {
   constexpr std::string_view kTexts[] = {"ADR",      "COMMENT", "CONTACT", "DESCRIPTION", "FN",   "LABEL",   "LOCATION",
                                          "NICKNAME", "N",       "NOTE",    "ORG",         "ROLE", "SUMMARY", "TITLE"};
-  constexpr std::size_t kParametersMax = 16;  // They are searched for each line.
+  constexpr std::size_t kParametersMax = 16;  // The parameters are searched for each line.
   if (last == nullptr || last->parameters.size() > kParametersMax) return false;
   // Some phones do not indent the lines of a photo.
   const bool is_base64 = last->HasParameter("ENCODING", "BASE64") || last->HasParameter("ENCODING", "B") ||

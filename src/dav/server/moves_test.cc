@@ -93,7 +93,7 @@ TEST_F(DavMoves, ThatDeleteFirstAreAnnouncedByTheFormerOrganizer) {
   EXPECT_EQ(Send("PUT", shared_, meeting).status, 201u);
   const vobject::itip::Meeting moved = MeetingAt(shared_);
   ASSERT_EQ(vobject::itip::AddressOf(moved.organizer()), "ann@example.test");
-  EXPECT_GT(vobject::itip::VersionOf(*moved.series()).sequence, 1);  // That of the cancellation.
+  EXPECT_GT(vobject::itip::VersionOf(*moved.series()).sequence, 1);  // The cancellation had 1.
   EXPECT_EQ(SentBy(bob_), (Subjects{"Invitation", "Cancelled", "Updated invitation"}));
   EXPECT_EQ(SentBy(ann_), Subjects());
 }

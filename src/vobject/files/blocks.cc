@@ -31,7 +31,7 @@ bool HasEncoding(const Property& property, std::string_view encoding) {
   return property.HasParameter("ENCODING", encoding) || property.FindParameter(encoding) != nullptr;
 }
 
-// Blanks may follow it (RFC 2045 §6.7). Only the end is looked at, so that many blank lines take linear time.
+// Blanks may follow a soft break (RFC 2045 §6.7). Only the end is looked at, so that many blank lines take linear time.
 bool EndsWithSoftBreak(std::string_view line) {
   return mail::Trim(line.substr(line.size() - std::min<std::size_t>(line.size(), 16))).ends_with('=');
 }
@@ -41,9 +41,9 @@ bool IsQuotedPrintable(std::string_view line) {
          HasEncoding(ParseContentLine(line).value_or(Property()), "QUOTED-PRINTABLE");
 }
 
-// As TakeContentLine(), but a soft line break of quoted-printable also continues the line.
+// Takes a line as TakeContentLine() does, but a soft line break of quoted-printable also continues it.
 std::string TakeLineOfFile(std::string_view* rest) {
-  base::TakePrefix(rest, mail::kByteOrderMark);  // Files that were joined have them within.
+  base::TakePrefix(rest, mail::kByteOrderMark);  // Files that were joined have such marks within.
   const std::string_view before = *rest;
   std::string line = TakeContentLine(rest);
   if (!line.contains('=') || !IsQuotedPrintable(line)) return line;

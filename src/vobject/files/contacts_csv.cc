@@ -120,7 +120,7 @@ std::string HeadingKey(std::string_view heading) {
   return key;
 }
 
-// Returns nothing if it is no row of headings.
+// Returns nothing if the row has no known headings.
 std::optional<Table> ReadHeadings(const mail::CsvRow& row) {
   static const std::multimap<std::string, const Column*> kByHeading = [] {
     std::multimap<std::string, const Column*> all;
@@ -164,7 +164,7 @@ std::array<int, 3> NumbersOfDate(std::string_view text) {
 
 // Without a year, it returns the form of RFC 6350 §4.3.1 that clients also read in vCard 3.0.
 std::optional<std::string> FormatCardDate(std::optional<int> year, int month, int day) {
-  const int checked_year = year.value_or(2000);  // A leap year.
+  const int checked_year = year.value_or(2000);  // The default is a leap year.
   if (checked_year < 1000 || checked_year > 9999 || month < 1 || month > 12 || day < 1 || day > 31) return std::nullopt;
   if (!(std::chrono::year(checked_year) / month / day).ok()) return std::nullopt;
   return fmt::format("{}-{:02}-{:02}", year ? std::to_string(*year) : "-", month, day);

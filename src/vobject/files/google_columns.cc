@@ -23,7 +23,7 @@ constexpr NamePair kPropertyOfGroup[] = {
     {"E-mail ", "EMAIL"}, {"Phone ", "TEL"}, {"Website ", "URL"}, {"Address ", "ADR"}};
 constexpr NamePair kTypesOfLabel[] = {{"Home", "HOME"},   {"Work", "WORK"},         {"Mobile", "CELL"},
                                       {"Pager", "PAGER"}, {"Home Fax", "HOME,FAX"}, {"Work Fax", "WORK,FAX"}};
-// In the order of RFC 6350 §6.3.1.
+// The parts are in the order of RFC 6350 §6.3.1.
 constexpr std::string_view kAddressParts[] = {"PO Box", "Extended Address", "Street", "City",
                                               "Region", "Postal Code",      "Country"};
 
@@ -87,7 +87,7 @@ bool GoogleColumns::Take(std::string_view heading, std::string_view cell) {
   Group& group = groups_[heading.substr(0, dash)];
   group.property = kind->second;
   if (part == "Label" || part == "Type") {
-    constexpr std::size_t kLabelBytesMax = 100;  // It is repeated for each value.
+    constexpr std::size_t kLabelBytesMax = 100;  // The label is repeated for each value.
     group.label = base::CutText(cell, kLabelBytesMax);
     return true;
   }
