@@ -3,7 +3,7 @@
 
 namespace node {
 
-// Lets the next 128 MiB of the heap lie in huge pages, also where the kernel gives those only on request. Call it once,
+// Lets the next 64 MiB of the heap lie in huge pages, also where the kernel gives those only on request. Call it once,
 // at the start.
 void PreferHugePages();
 
