@@ -23,8 +23,9 @@ class CalendarTest(CalendarCase):
         self.phone, self.alice = DavClient(self.jmap(BOB)), DavClient(self.jmap(ALICE))
         self.log_in(BOB)
         self.open_week()
-        for check in (self.check_dragging, self.check_two_edits_at_once, self.check_series, self.check_meeting, self.check_answer,
-                      self.check_sharing_and_files, self.check_search_and_views, self.check_finger_in_another_zone, self.check_reminder):
+        for check in (self.check_dragging, self.check_two_edits_at_once, self.check_series, self.check_series_that_moves_meanwhile,
+                      self.check_meeting, self.check_answer, self.check_sharing_and_files, self.check_search_and_views,
+                      self.check_finger_in_another_zone, self.check_reminder):
             check()
 
     def check_dragging(self) -> None:
@@ -78,7 +79,44 @@ class CalendarTest(CalendarCase):
         self.open_event("Standup", "6 March")
         self.press("Delete")
         self.press("This event")
-        self.await_lines("EXDATE;TZID=Europe/Berlin:20350306T090000", "RRULE:FREQ=DAILY;UNTIL=20350308T075959Z")
+        self.await_lines("EXDATE;TZID=Europe/Berlin:20350306T090000", "RRULE:FREQ=DAILY;UNTIL=20350307T080000Z")
+
+    def check_series_that_moves_meanwhile(self) -> None:
+        """Notes outlast Back, and follow their date."""
+        gym = event("gym", "RRULE:FREQ=WEEKLY;UNTIL=20350320T160000Z", summary="Gym", start="20350306T160000Z")
+        self.phone.store(CALENDAR + "gym.ics", gym)
+        self.press("Next")
+        self.open_event("Gym", "13 March")
+        self.press("Edit")
+        self.enter({"Description": "Bring shoes"})
+        self.assertFalse(self.browser.evaluate("dispatchEvent(new Event('beforeunload', { cancelable: true }))"))
+        self.browser.evaluate("history.back()")
+        self.see("cancel to discard them", "dialog")
+        self.phone.store(CALENDAR + "gym.ics", gym.replace(b"T160000Z", b"T170000Z"))
+        self.press("Save")
+        self.see("Save again to make your change there", "dialog .bad")
+        self.save()
+        self.await_lines("RECURRENCE-ID:20350313T170000Z", "DESCRIPTION:Bring shoes")
+        self.open_week()
+        self.open_event("Gym", "6 March", "17:00")
+        self.press("Edit")
+        self.enter({"Start date": "2035-03-08", "Change a recurring event": "All events"})
+        last_day = "document.querySelector('[aria-label=\"Ends on\"]').value"
+        wait_until(lambda: self.browser.evaluate(last_day) == "2035-03-22", "the last day")
+        self.check_editor_on_a_phone()
+        self.save()
+        self.await_lines("RRULE:FREQ=WEEKLY;UNTIL=20350322T170000Z", "DESCRIPTION:Bring shoes")
+        self.phone.delete(CALENDAR + "gym.ics")
+
+    def check_editor_on_a_phone(self) -> None:
+        """With large text, no field leaves the window, and the choice of events is in sight."""
+        self.browser.do("resize", width=360, height=700, scheme="light")
+        self.browser.evaluate("document.documentElement.style.fontSize = '200%'")
+        boxes = "[...document.querySelectorAll('{}')].map((one) => one.getBoundingClientRect())"
+        self.assertLessEqual(self.browser.evaluate(f"Math.max(...{boxes.format('.cal-times input')}.map((box) => box.right))"), 360)
+        self.assertLessEqual(self.browser.evaluate(f"{boxes.format('.cal-scope')}[0].bottom"), 700)
+        self.browser.evaluate("document.documentElement.style.fontSize = ''")
+        self.browser.do("resize", width=1366, height=768, scheme="light")
 
     def check_meeting(self) -> None:
         self.alice.store(CALENDAR + "busy.ics", event("busy", start="20350305T090000Z"))
@@ -117,6 +155,10 @@ class CalendarTest(CalendarCase):
         self.press("Add a reminder")
         self.save()
         self.await_lines("SUMMARY:Review", "TRIGGER:-PT10M")
+        self.open_event("Review")
+        self.press("Delete")
+        self.see("The organiser gets a message that you decline", "dialog")
+        self.press("Cancel")
 
     def choose_in_menu(self, calendar: str, item: str) -> None:
         self.press(f"Options of {calendar}")
@@ -179,6 +221,9 @@ class CalendarTest(CalendarCase):
         self.enter({"Search events": "lisb"})
         self.see("Lisbon", ".cal-list")
         self.assertEqual(self.browser.count(".cal-event"), 1)
+        self.phone.store(CALENDAR + "lunch.ics", event("lunch", "LOCATION:Zürich", summary="Lunch with José Müller"))
+        self.enter({"Search events": "zurich jose"})
+        self.see("Müller", ".cal-list")
 
     def check_finger_in_another_zone(self) -> None:
         """A whole day stays a date west of Greenwich, and a series moves across the clock change on 11 March."""

@@ -25,8 +25,8 @@ class InvitationTest(ReadingCase):
     def test_invitations(self) -> None:
         self.start_reading()
         self.phone, self.alice = DavClient(self.bob), DavClient(self.jmap(ALICE))
-        for check in (self.check_a_colleague, self.check_a_stranger, self.check_a_reply, self.check_other_events, self.check_a_team,
-                      self.check_without_dav):
+        for check in (self.check_a_colleague, self.check_a_stranger, self.check_a_series, self.check_a_reply, self.check_other_events,
+                      self.check_a_team, self.check_without_dav):
             check()
 
     def await_lines(self, client: DavClient, *parts: str) -> None:
@@ -72,6 +72,14 @@ class InvitationTest(ReadingCase):
         self.press("Update the calendar")
         self.see("shows it as cancelled", ".read-event")
         self.await_lines(self.phone, "Tour", "STATUS:CANCELLED")
+
+    def check_a_series(self) -> None:
+        self.phone.store(CALENDAR + "choir.ics", event("choir", start="20350319T183000Z"))
+        self.alice.put(CALENDAR + "course.ics", meeting("Course", ALICE, BOB, "RRULE:FREQ=WEEKLY;COUNT=6", hour=18))
+        self.read("Course")
+        self.see("Conflicts on 1 later date", ".invitation-day")
+        self.see("19 Mar 2035", ".invitation-later")
+        self.see_no_more("You are free then", ".invitation-day")
 
     def check_a_reply(self) -> None:
         self.phone.put(CALENDAR + "review.ics", meeting("Review", BOB, PAT))

@@ -17,5 +17,7 @@ export const folderOrders = new ChoiceMap("folder_orders");
 export const calendarView = new Choice("calendar_view");
 /** By their names in the user's home. */
 export const hiddenCalendars = new ChoiceSet("hidden_calendars");
+/** Of a new event, in minutes before its start. */
+export const usualReminder = new Choice("reminder", ["10", "off", "5", "15", "30", "60", "1440"]);
 export const format = new Choice("format", ["rich", "plain"]);
 export const undoSeconds = new Choice("undo_seconds", ["10", "0", "5", "20", "30"]);

@@ -15,7 +15,15 @@ const shown = new Store<Shown | undefined>(undefined);
 let dialogCount = 0;
 
 export const closeDialog = () => shown.set(undefined);
-addEventListener("hashchange", closeDialog);
+
+let onHeld: (() => void) | undefined;
+addEventListener("hashchange", () => (onHeld ?? closeDialog)());
+
+/** Keeps the dialog open when the page goes to another place, and calls `tell` then. Gives the function that ends it. */
+export function holdDialog(tell: () => void): () => void {
+  onHeld = tell;
+  return () => void (onHeld === tell && (onHeld = undefined));
+}
 
 export function openDialog(title: string, content: ComponentChildren): void {
   shown.set({ key: ++dialogCount, title, content });

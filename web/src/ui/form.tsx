@@ -1,6 +1,6 @@
 // Forms and their fields. A field keeps its own value, and the form reads all of them by name when it is submitted.
 import type { ComponentChildren, InputHTMLAttributes } from "preact";
-import { useEffect, useId, useRef, useState } from "preact/hooks";
+import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { splitList } from "../core/format";
 import { t } from "../core/texts";
 import { finish } from "./action";
@@ -45,13 +45,21 @@ export interface FormProps {
   /** If it gives a text, that is shown as the outcome. */
   run: (values: Values) => Promise<unknown>;
   onDone?: () => void;
+  /** Stands before the submit button, and says what that is for. */
+  choice?: ComponentChildren;
   /** Stands beside the submit button. */
   extra?: ComponentChildren;
   children?: ComponentChildren;
 }
 
-export function Form({ submit, isDangerous, isReadOnly, run, onDone, extra, children }: FormProps) {
+export function Form({ submit, isDangerous, isReadOnly, run, onDone, choice, extra, children }: FormProps) {
   const [state, setState] = useState<{ isBusy?: boolean; error?: unknown }>({});
+  // A long dialog keeps its buttons in sight, but not what stands above them.
+  const element = useRef<HTMLFormElement>(null);
+  useLayoutEffect(() => {
+    if (state.error === undefined || !element.current?.closest("dialog")) return;
+    element.current.lastElementChild?.previousElementSibling?.scrollIntoView({ block: "nearest" });
+  }, [state.error]);
   const send = async (form: HTMLFormElement) => {
     setState({ isBusy: true });
     try {
@@ -72,6 +80,7 @@ export function Form({ submit, isDangerous, isReadOnly, run, onDone, extra, chil
     );
   return (
     <form
+      ref={element}
       class="form"
       onSubmit={(event) => {
         event.preventDefault();
@@ -81,6 +90,7 @@ export function Form({ submit, isDangerous, isReadOnly, run, onDone, extra, chil
       {children}
       {state.error !== undefined && <Failure error={state.error} />}
       <div class="actions">
+        {choice}
         <button class={isDangerous ? "primary danger" : "primary"} aria-disabled={state.isBusy}>
           {submit}
         </button>

@@ -5,10 +5,10 @@ import { asPendingWrite } from "../lifecycle";
 import { notify, notifyFailure } from "../ui/toasts";
 import type { Fields } from "./event";
 import { awaitRooms } from "./rooms";
-import { type Edit, ImmovableSeries, type Scope } from "./series";
+import { type Edit, EmptySeries, ImmovableSeries, type Scope } from "./series";
 import { fetchInstances, keyOf, type Occurrence } from "./server";
-import { inviteeOf, refreshCalendars, showWhile, tellsGuests } from "./store";
-import { Conflict, createEvent, newHref, removeEvent, saveEdit, undoWrites, type Write } from "./writes";
+import { declinesByDeleting, inviteeOf, refreshCalendars, showWhile, tellsGuests } from "./store";
+import { Conflict, createEvent, newHref, removeEvent, saveEdit, type Target, undoWrites, type Write } from "./writes";
 
 let queue: Promise<unknown> = Promise.resolve();
 
@@ -22,6 +22,7 @@ function inTurn<T>(work: () => Promise<T>): Promise<T> {
 /** The page's own refusals get their text. */
 export function explained(error: unknown): unknown {
   if (error instanceof ImmovableSeries) return new Error(t("calendar.immovable"));
+  if (error instanceof EmptySeries) return new Error(t("calendar.series_ends_too_early"));
   return error instanceof Conflict ? new Error(t("calendar.changed_elsewhere")) : error;
 }
 
@@ -55,9 +56,10 @@ export async function create(calendar: string, fields: Fields): Promise<void> {
 }
 
 /** `occurrence` has the ETag of the version that `edit.before` shows. */
-export async function change(occurrence: Occurrence, scope: Scope, edit: Edit): Promise<void> {
+export async function change(target: Omit<Target, "expand">, edit: Edit): Promise<void> {
+  const { occurrence } = target;
   const shown = { ...occurrence, ...edit.after };
-  const saving = inTurn(() => saveEdit({ occurrence, scope, expand: fetchInstances }, edit));
+  const saving = inTurn(() => saveEdit({ ...target, expand: fetchInstances }, edit));
   tellDone(t("calendar.saved"), shown, await showWhile({ key: occurrence.key, shown }, saving));
 }
 
@@ -74,7 +76,9 @@ export async function answer(occurrence: Occurrence, scope: Scope, status: strin
 
 export async function remove(occurrence: Occurrence, scope: Scope): Promise<void> {
   const removing = inTurn(() => removeEvent({ occurrence, scope, expand: fetchInstances }, !inviteeOf(occurrence)));
-  tellDone(t("calendar.deleted"), occurrence, await showWhile({ key: occurrence.key }, removing));
+  const done = t("calendar.deleted");
+  const text = declinesByDeleting(occurrence) ? t("calendar.organizer_told", { done }) : done;
+  tellDone(text, occurrence, await showWhile({ key: occurrence.key }, removing));
 }
 
 export async function moveToCalendar({ href, key }: Occurrence, calendar: string): Promise<void> {

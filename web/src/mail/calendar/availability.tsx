@@ -1,5 +1,5 @@
 // The free time of a meeting's people side by side, and the first times that suit them all.
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { myAddress } from "../../core/session";
 import { locale, t } from "../../core/texts";
 import { ToolButton } from "../ui/icons";
@@ -16,7 +16,7 @@ import {
   wholeDay,
 } from "./days";
 import type { Attendee } from "./event";
-import { freeSlots, isBusyAt, WORK_END, WORK_START } from "./free_time";
+import { clashesOf, freeSlots, isBusyAt, monthsAround, WORK_END, WORK_START } from "./free_time";
 import { minutesOn } from "./layout";
 import { startingAt } from "./series";
 import { fetchBusyTimes } from "./server";
@@ -24,20 +24,20 @@ import { format, hourText } from "./words";
 
 const DAYS_ASKED = 28;
 const SUGGESTIONS_MAX = 3;
+const NAMED_DATES_MAX = 3;
 
 /** By address. It is null if the server does not tell, and missing until the server has answered. */
 export type BusyTimes = Map<string, Period[] | null>;
 
-function periodAround({ start }: When): Period {
+export function periodAround({ start }: When): Period {
   const monday = startOfWeek(start, 1);
   return { start: monday, end: dayAfter(monday, DAYS_ASKED) };
 }
 
-/** Each address is asked for once, until the meeting moves to another week. The meeting itself is no busy time. */
-export function useBusyTimes(addresses: string[], when: When, ownUid?: string): BusyTimes {
-  const period = periodAround(when);
+/** Each address is asked for once, until the period changes. The meeting itself is no busy time. */
+export function useBusyTimes(addresses: string[], period: Period, ownUid?: string): BusyTimes {
   const [known, setKnown] = useState<Record<string, Period[] | null>>({});
-  const keyOf = (address: string) => `${period.start} ${address}`;
+  const keyOf = (address: string) => `${period.start} ${period.end} ${address}`;
   const missing = addresses.filter((address) => !(keyOf(address) in known));
   const question = missing.map(keyOf).join();
   useEffect(() => {
@@ -102,12 +102,32 @@ function Timetable({ people, busy, when, setWhen }: Props) {
   );
 }
 
-export function Availability(props: Props) {
+/** Who is busy on the series' other dates. */
+function useClashes(people: Attendee[], when: When, dates: When[] | undefined, uid: string | undefined) {
+  const others = useMemo(() => dates?.filter(({ start }) => start !== when.start) ?? [], [dates, when.start]);
+  const addresses = others.length > 0 ? people.map(({ email }) => email) : [];
+  const busy = useBusyTimes(addresses, monthsAround(others), uid);
+  const answered = [...busy.keys()].join();
+  // eslint-disable-next-line react-hooks/exhaustive-deps -- `answered` stands for the people and their times.
+  const clashes = useMemo(() => clashesOf(others, people, ({ email }) => busy.get(email) ?? []), [others, answered]);
+  return { clashes, busy, isComplete: busy.size === new Set(addresses).size };
+}
+
+/** `dates` are those of the meeting's series, and `uid` is its own if it is stored. */
+export function Availability({ dates, uid, ...props }: Props & { dates?: When[]; uid?: string }) {
   const { people, busy, when, setWhen } = props;
-  const isComplete = people.every(({ email }) => busy.has(email));
+  const { clashes, ...series } = useClashes(people, when, dates, uid);
+  const isComplete = series.isComplete && people.every(({ email }) => busy.has(email));
   const namesOf = (some: Attendee[]) => new Intl.ListFormat(locale()).format(some.map(nameOf));
   const engaged = people.filter(({ email }) => isBusyAt(busy.get(email) ?? [], when));
-  const unknown = people.filter(({ email }) => busy.get(email) === null);
+  const unknown = people.filter(({ email }) => busy.get(email) === null || series.busy.get(email) === null);
+  const problems = [
+    engaged.length > 0 && t("calendar.busy_then", { names: namesOf(engaged) }),
+    ...clashes
+      .slice(0, NAMED_DATES_MAX)
+      .map((one) => t("calendar.busy_on", { day: format("day", one.date.start), names: namesOf(one.people) })),
+    clashes.length > NAMED_DATES_MAX && t("calendar.busy_on_more", { count: clashes.length - NAMED_DATES_MAX }),
+  ].filter(Boolean);
   const needed = people.flatMap(({ email, isOptional }) => (isOptional ? [] : (busy.get(email) ?? [])));
   const range = { start: Math.max(Date.now(), startOfDay(when.start)), end: periodAround(when).end };
   const slots = isComplete ? freeSlots(needed, range, when.end - when.start, SUGGESTIONS_MAX) : [];
@@ -123,8 +143,8 @@ export function Availability(props: Props) {
       <p class="small" role="status">
         {!isComplete ? (
           t("common.loading")
-        ) : engaged.length > 0 ? (
-          <span class="cal-bad">{t("calendar.busy_then", { names: namesOf(engaged) })}</span>
+        ) : problems.length > 0 ? (
+          <span class="cal-bad cal-clashes">{problems.join("\n")}</span>
         ) : (
           unknown.length < people.length && (
             <span class="cal-good">{t(unknown.length > 0 ? "calendar.others_free" : "calendar.all_free")}</span>

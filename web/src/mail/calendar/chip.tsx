@@ -37,7 +37,7 @@ let focusedKey: string | undefined;
 function dropAt(occurrence: Occurrence, when: When): void {
   if (isSame(when, occurrence.when)) return ghost.set(undefined);
   const edit = { before: occurrence, after: { ...occurrence, when } };
-  withScope(occurrence, "change", (scope) => change(occurrence, scope, edit));
+  withScope(occurrence, "change", (scope) => change({ occurrence, scope }, edit));
 }
 
 function TimeText({ when, shape }: { when: When; shape: Shape }) {

@@ -18,7 +18,7 @@ import { withScope } from "./scope";
 import type { Occurrence } from "./server";
 import { calendarOf, inviteeOf, isMine, mayEdit, occurrencesIn, tellsGuests, useCalendars } from "./store";
 import { reminderText, repeatText, titleOf, whenText } from "./words";
-import { loadEvent } from "./writes";
+import { loadEvent, type Stored } from "./writes";
 
 const ANSWERS = ["accepted", "tentative", "declined"] as const;
 /** In pixels, about as in the style sheet. */
@@ -100,12 +100,13 @@ function Details({ opened }: { opened: Occurrence }) {
   const occurrence = latest ?? opened;
   const { when, location, description, attendees, reminders, isPrivate, isCancelled } = occurrence;
   const { data: stored } = useLoading(occurrence.etag, () => loadEvent(occurrence));
+  const rule = stored?.occurrence.rule;
   useEffect(() => {
     const closeOutside = ({ target }: Event) => target instanceof HTMLDialogElement && closeDialog();
     addEventListener("click", closeOutside);
     return () => removeEventListener("click", closeOutside);
   }, []);
-  const withStored = (use: (stored: Occurrence) => void) =>
+  const withStored = (use: (stored: Stored) => void) =>
     Promise.resolve(stored ?? loadEvent(occurrence)).then(use, (error: unknown) => {
       closeDialog();
       notifyFailure(t("calendar.not_loaded"), explained(error));
@@ -138,7 +139,7 @@ function Details({ opened }: { opened: Occurrence }) {
         <div>
           <p>{whenText(when)}</p>
           {occurrence.recurrenceId !== undefined && (
-            <p class="muted">{stored?.rule ? repeatText(stored.rule) : t("calendar.repeats")}</p>
+            <p class="muted">{rule ? repeatText(rule) : t("calendar.repeats")}</p>
           )}
           {isCancelled && <p class="cal-bad">{t("read.event.cancelled")}</p>}
         </div>

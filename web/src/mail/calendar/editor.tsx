@@ -1,26 +1,26 @@
 // The dialog in which an event is created or changed.
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { myAddress } from "../../core/session";
-import { t, word } from "../../core/texts";
+import { t } from "../../core/texts";
 import { DialogForm, openDialog } from "../../ui/dialog";
-import { hiddenCalendars } from "../choices";
-import { MailIcon, ToolButton } from "../ui/icons";
+import { hiddenCalendars, usualReminder } from "../choices";
+import { ToolButton } from "../ui/icons";
 import { UnsavedWarning } from "../ui/unsaved";
-import { change, create, explained, moveToCalendar, tellFailure } from "./actions";
+import { moveToCalendar, tellFailure } from "./actions";
 import { ColourChoice, Row } from "./controls";
+import { comingDates } from "./dates";
 import type { When } from "./days";
 import { ghost } from "./drag";
-import { type Attendee, blankFields, changedFields, type Fields, withOrganizer } from "./event";
+import { type Attendee, blankFields, type Fields, withOrganizer } from "./event";
 import { GuestFields } from "./guests";
 import { RepeatFields } from "./repeat_fields";
+import { forEditor, useSaving } from "./saving";
 import { scopesFor } from "./scope";
-import type { Scope } from "./series";
-import type { Occurrence } from "./server";
+import { changesRule, type Edit, editAll, fieldsAt, isForAll, newObject, type Scope } from "./series";
 import { calendarOf, inviteeOf, isMine, isOwn, isShown, isWritable, state } from "./store";
 import { TimeFields, withWhen } from "./time_fields";
-import { reminderText, repeatText, titleOf, whenText } from "./words";
-import { Conflict } from "./writes";
-import { browserZone, namedZone } from "./zones";
+import { reminderText, titleOf } from "./words";
+import type { Stored } from "./writes";
 
 const REMINDER_MINUTES = [0, 5, 10, 15, 30, 60, 120, 1440, 2880, 10080];
 const REMINDERS_MAX = 5;
@@ -65,19 +65,6 @@ function Reminders({ minutes, set }: { minutes: number[]; set: (minutes: number[
   );
 }
 
-/** What somebody else has saved for these fields, so that the user can take it into their own version. */
-function conflictText({ names }: Conflict, theirs: Fields): string {
-  const texts: Partial<Record<keyof Fields, string>> = {
-    title: theirs.title,
-    location: theirs.location,
-    description: theirs.description,
-    when: whenText(theirs.when),
-    rule: theirs.rule ? repeatText(theirs.rule) : t("calendar.no_repeat"),
-  };
-  const lines = names.map((name) => [word("calendar.field", name), texts[name]].filter(Boolean).join(": "));
-  return t("calendar.conflict", { changes: lines.join("\n") });
-}
-
 const asAttendee = (): Attendee => ({
   name: state.me?.name || null,
   email: myAddress(),
@@ -86,10 +73,44 @@ const asAttendee = (): Attendee => ({
   isOptional: false,
 });
 
-function Editor({ initial, stored }: { initial: Fields; stored?: Occurrence }) {
+/** The last day and the coming dates that saving would give the series. It has neither if saving would fail. */
+function usePreview(base: Stored | undefined, edit: Edit, scope: Scope) {
+  const { when, zone, rule } = edit.after;
+  return useMemo(() => {
+    if (!rule || scope === "this") return {};
+    try {
+      const object = base ? editAll(base.object, base.occurrence.recurrenceId, edit) : newObject(edit.after);
+      const dates = comingDates(object, scope === "all" ? Date.now() : when.start);
+      return { until: fieldsAt(object, undefined)?.rule?.until, dates };
+    } catch {
+      return {};
+    }
+    // eslint-disable-next-line react-hooks/exhaustive-deps -- No other field changes a date.
+  }, [base, when, zone, rule, scope]);
+}
+
+function ScopeChoice({ scopes, scope, set }: { scopes: Scope[]; scope: Scope; set: (scope: Scope) => void }) {
+  return (
+    <select
+      class="cal-scope"
+      aria-label={t("calendar.change_series")}
+      value={scope}
+      onChange={(event) => set(event.currentTarget.value as Scope)}
+    >
+      {scopes.map((one) => (
+        <option key={one} value={one}>
+          {t(`calendar.scope.${one}`)}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+function Editor({ initial, opened }: { initial: Fields; opened?: Stored }) {
   const [fields, setFields] = useState(initial);
-  // The version on which the edit builds. After a conflict it has the other's changes, so saving again replaces them.
-  const [before, setBefore] = useState(initial);
+  const set = (some: Partial<Fields>) => setFields((old) => ({ ...old, ...some }));
+  const { base, before, store } = useSaving(initial, opened, set);
+  const stored = base?.occurrence;
   const [calendar, setCalendar] = useState(
     stored?.calendar ?? (writableCalendars().find(isShown) ?? writableCalendars()[0])?.href ?? "",
   );
@@ -97,33 +118,27 @@ function Editor({ initial, stored }: { initial: Fields; stored?: Occurrence }) {
   // The rule also follows the event's day, which is no change that the user has made to it.
   const [isRuleChanged, setRuleChanged] = useState(false);
   useEffect(() => () => ghost.set(undefined), []);
-  const set = (some: Partial<Fields>) => setFields((old) => ({ ...old, ...some }));
 
   const isInvited = !!stored && !!inviteeOf(stored);
   const isMoved = !!stored && calendar !== stored.calendar;
+  const edit = { before, after: { ...fields, rule: isRuleChanged || !stored ? fields.rule : before.rule } };
   const scopes = (stored?.recurrenceId === undefined ? [] : scopesFor(stored)).filter(
-    (one) => (one !== "this" || !isRuleChanged) && (one === "all" || !isMoved),
+    (one) => (one !== "this" || !isRuleChanged) && (one === "all" || !(isMoved || isForAll(edit))),
   );
   const scope = scopes.includes(chosenScope) ? chosenScope : (scopes[0] ?? "all");
+  const { until, dates } = usePreview(base, edit, scope);
+  // The last day moves with the series, unless the user has set the rule.
+  const shownRule = fields.rule && until && stored && !changesRule(edit) ? { ...fields.rule, until } : fields.rule;
 
   const save = async () => {
     if (fields.when.end < fields.when.start + Number(fields.when.isAllDay))
       throw new Error(t("calendar.ends_too_early"));
-    const rule = isRuleChanged || !stored ? fields.rule : before.rule;
-    const after = withOrganizer(stored?.attendees ?? [], { ...fields, rule }, asAttendee());
     hiddenCalendars.set([calendarOf(calendar)?.name ?? ""], false);
-    try {
-      if (!stored) await create(calendar, after);
-      else if (changedFields(before, after).length > 0) await change(stored, scope, { before, after });
-    } catch (error) {
-      const theirs = error instanceof Conflict && error.theirs;
-      if (!theirs) throw explained(error);
-      setBefore({ ...before, ...Object.fromEntries(error.names.map((name) => [name, theirs[name]])) });
-      throw new Error(conflictText(error, theirs));
-    }
-    if (isMoved) moveToCalendar(stored, calendar).catch(tellFailure);
+    const changed = await store(calendar, scope, withOrganizer(stored?.attendees ?? [], edit.after, asAttendee()));
+    if (changed && isMoved) moveToCalendar(changed, calendar).catch(tellFailure);
   };
 
+  const rest = useRef<HTMLDivElement>(null);
   const target = calendarOf(calendar);
   const text = (name: "title" | "location" | "description") => ({
     "aria-label": t(`calendar.field.${name}`),
@@ -133,21 +148,36 @@ function Editor({ initial, stored }: { initial: Fields; stored?: Occurrence }) {
     onInput: ({ currentTarget }: { currentTarget: { value: string } }) => set({ [name]: currentTarget.value }),
   });
   return (
-    <DialogForm submit={t("common.save")} run={save}>
+    <DialogForm
+      submit={t("common.save")}
+      run={save}
+      choice={scopes.length > 0 && <ScopeChoice {...{ scopes, scope }} set={setScope} />}
+    >
       <div class={isInvited ? "cal-editor" : "cal-editor cal-wide"}>
         {isInvited ? (
           <p class="muted">{t("calendar.only_organizer")}</p>
         ) : (
           <>
             <input class="cal-title" autocomplete="off" {...text("title")} />
+            <button type="button" class="cal-skip" onClick={() => rest.current?.querySelector("input")?.focus()}>
+              {t("calendar.skip_times")}
+            </button>
             <div class="cal-times">
               <TimeFields fields={fields} set={set} />
-              <RepeatFields fields={fields} set={(rule) => (set({ rule }), setRuleChanged(true))} />
+              <RepeatFields
+                fields={{ ...fields, rule: shownRule }}
+                set={(rule) => (set({ rule }), setRuleChanged(true))}
+              />
             </div>
-            <GuestFields {...{ fields, set }} uid={stored?.uid} setWhen={(when) => set(withWhen(fields, when))} />
+            <GuestFields
+              {...{ fields, set, dates }}
+              isOfSeries={!!fields.rule && scope !== "this"}
+              uid={stored?.uid}
+              setWhen={(when) => set(withWhen(fields, when))}
+            />
           </>
         )}
-        <div class="cal-rest">
+        <div ref={rest} class="cal-rest">
           {!isInvited && (
             <>
               <Row icon="pin">
@@ -197,41 +227,25 @@ function Editor({ initial, stored }: { initial: Fields; stored?: Occurrence }) {
           )}
         </div>
       </div>
-      {scopes.length > 0 && (
-        <div class="cal-scope" role="radiogroup" aria-label={t("calendar.change_series")}>
-          <MailIcon name="retry" />
-          {scopes.map((one) => (
-            <label key={one} class="checkbox">
-              <input type="radio" name="scope" checked={one === scope} onChange={() => setScope(one)} />
-              {t(`calendar.scope.${one}`)}
-            </label>
-          ))}
-        </div>
-      )}
       <UnsavedWarning fields={fields} />
     </DialogForm>
   );
 }
 
-/** Times are shown in the event's own zone if it has one that the browser knows. */
-function forEditor(fields: Fields): Fields {
-  const isOwnZone = fields.zone && namedZone(fields.zone) && (fields.zone !== "UTC" || fields.rule);
-  return { ...fields, zone: isOwnZone ? fields.zone : browserZone() };
-}
-
 export function editNewEvent(when: When, some: Partial<Fields> = {}): void {
-  openDialog(t("calendar.new_event"), <Editor initial={forEditor({ ...blankFields(when, ""), ...some })} />);
+  const reminders = when.isAllDay || usualReminder.value === "off" ? [] : [Number(usualReminder.value)];
+  openDialog(t("calendar.new_event"), <Editor initial={forEditor({ ...blankFields(when, ""), reminders, ...some })} />);
 }
 
-/** `stored` comes from `loadEvent`. */
-export function editEvent(stored: Occurrence): void {
+export function editEvent(stored: Stored): void {
+  const { occurrence } = stored;
   openDialog(
-    inviteeOf(stored) ? titleOf(stored) : t("calendar.edit_event"),
-    <Editor initial={forEditor(stored)} stored={stored} />,
+    inviteeOf(occurrence) ? titleOf(occurrence) : t("calendar.edit_event"),
+    <Editor initial={forEditor(occurrence)} opened={stored} />,
   );
 }
 
-export function editCopy(stored: Occurrence): void {
-  const attendees = stored.attendees.filter((one) => !isMine(one)).map((one) => ({ ...one, status: "needs-action" }));
-  editNewEvent(stored.when, { ...stored, attendees, organizer: undefined, isCancelled: false });
+export function editCopy({ occurrence: original }: Stored): void {
+  const attendees = original.attendees.filter((one) => !isMine(one)).map((one) => ({ ...one, status: "needs-action" }));
+  editNewEvent(original.when, { ...original, attendees, organizer: undefined, isCancelled: false });
 }

@@ -46,13 +46,15 @@ export interface Fields {
 
 export type FieldName = keyof Fields;
 
+export const TEXTS = ["title", "location", "description"] as const;
+
 export const blankFields = (when: When, zone: string): Fields => ({
   title: "",
   location: "",
   description: "",
   when,
   zone,
-  reminders: when.isAllDay ? [] : [10],
+  reminders: [],
   colour: "",
   isPrivate: false,
   isFree: when.isAllDay,
@@ -61,7 +63,7 @@ export const blankFields = (when: When, zone: string): Fields => ({
 });
 
 /** Apple's clients may name a principal, and give the address as a parameter. */
-const emailOf = (property: Property) =>
+export const emailOf = (property: Property) =>
   (
     /^mailto:(.*)/i.exec(String(property[3]))?.[1] ??
     (parameterOf(property, "email") || String(property[3]))
@@ -107,6 +109,17 @@ export function readFields(calendar: Component, event: Component): Fields {
   };
 }
 
+/** The attendees who are asked for an answer. Without an organizer nobody is. */
+export function guestsOf(event: Component): Property[] {
+  const organizer = propertyOf(event, "organizer");
+  return organizer ? propertiesOf(event, "attendee").filter((one) => emailOf(one) !== emailOf(organizer)) : [];
+}
+
+export function resetAnswer([, parameters]: Property): void {
+  Object.assign(parameters, { partstat: "NEEDS-ACTION", rsvp: "TRUE" });
+  delete parameters["schedule-status"];
+}
+
 /**
  * The user organizes an event once they add a guest to it. An imported one may list attendees and no organizer, and another
  * edit must not invite those.
@@ -127,6 +140,9 @@ export const isSame = (a: unknown, b: unknown) => canonical(a) === canonical(b);
 
 export const changedFields = (before: Fields, after: Fields) =>
   (Object.keys({ ...before, ...after }) as FieldName[]).filter((name) => !isSame(before[name], after[name]));
+
+export const picked = (fields: Fields, names: readonly FieldName[]): Partial<Fields> =>
+  Object.fromEntries(names.map((name) => [name, fields[name]]));
 
 /** The fields that two edits have changed in different ways. Lists are merged by their members, and never conflict. */
 export const conflictsOf = (before: Fields, ours: Fields, theirs: Fields) =>

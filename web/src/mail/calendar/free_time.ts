@@ -1,6 +1,6 @@
 // When people and rooms are busy, and the first times that suit them all.
 import { childrenOf, type Component, parameterOf, propertiesOf } from "../dav/content_lines";
-import { atMinute, dayAfter, MINUTE, overlaps, type Period, startOfDay } from "./days";
+import { atMinute, dayAfter, MINUTE, overlaps, type Period, startOfDay, startOfMonth } from "./days";
 import { durationOf } from "./times";
 
 /** Minutes of the day. A meeting is only suggested between them, from Monday to Friday. */
@@ -21,6 +21,19 @@ export function busyPeriodsOf(reply: Component): Period[] {
 }
 
 export const isBusyAt = (busy: Period[], period: Period) => busy.some((one) => overlaps(one, period));
+
+/** The dates on which any of the people is busy, with those people. */
+export function clashesOf<Person>(dates: Period[], people: Person[], busyOf: (person: Person) => Period[]) {
+  return dates
+    .map((date) => ({ date, people: people.filter((one) => isBusyAt(busyOf(one), date)) }))
+    .filter((clash) => clash.people.length > 0);
+}
+
+/** The whole months of dates that are in their order, so that a small change needs no other request. */
+export const monthsAround = (dates: Period[]): Period => ({
+  start: startOfMonth(dates[0]?.start ?? 0),
+  end: startOfMonth(dates.at(-1)?.start ?? 0, 1),
+});
 
 /** The first periods of this length in `range` at which nobody is busy. They do not overlap each other. */
 export function freeSlots(busy: Period[], range: Period, length: number, countMax: number): Period[] {

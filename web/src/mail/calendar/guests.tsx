@@ -10,8 +10,8 @@ import { MailIcon, type MailIconName, ToolButton } from "../ui/icons";
 import { Avatar, nameOf } from "../ui/people";
 import { isComposing } from "../ui/shortcuts";
 import { distinct, formatAddress, isValidAddress, parseAddresses } from "../write/addresses";
-import { suggestRecipients } from "../write/correspondents";
-import { Availability, useBusyTimes } from "./availability";
+import { rowOfGroup, suggestGroups, suggestRecipients } from "../write/correspondents";
+import { Availability, periodAround, useBusyTimes } from "./availability";
 import { Row } from "./controls";
 import type { When } from "./days";
 import type { Attendee, Fields } from "./event";
@@ -69,11 +69,12 @@ function GuestInput({ chosen, add }: { chosen: EmailAddress[]; add: (people: Ema
   latest.current = chosen;
   const find = useCallback(async (typed: string) => {
     const found = await suggestRecipients(typed, [...latest.current, { name: null, email: myAddress() }]);
-    return found.map((one) => ({
+    const people = found.map((one) => ({
       value: formatAddress(one),
       title: nameOf(one),
       detail: one.name ? one.email : undefined,
     }));
+    return [...people, ...suggestGroups(typed).map(rowOfGroup)];
   }, []);
   // Text that is no address stays in the field, and keeps the form from being saved without that guest.
   const take = (text: string) => {
@@ -120,11 +121,15 @@ interface Props {
   fields: Fields;
   /** That of the meeting, if it is stored. */
   uid?: string;
+  /** Whether the edit is for more dates of a series than the one that is shown. */
+  isOfSeries: boolean;
+  /** Those dates, if the page can tell them. */
+  dates?: When[];
   set: (some: Partial<Fields>) => void;
   setWhen: (when: When) => void;
 }
 
-export function GuestFields({ fields, uid, set, setWhen }: Props) {
+export function GuestFields({ fields, uid, isOfSeries, dates, set, setWhen }: Props) {
   const { attendees, when, location } = fields;
   const organizer = fields.organizer ?? invited({ name: state.me?.name || null, email: myAddress() });
   const rooms = (useLoading("rooms", fetchRooms).data ?? []).flatMap(({ name, addresses: [email] }) =>
@@ -135,7 +140,7 @@ export function GuestFields({ fields, uid, set, setWhen }: Props) {
   const asked = distinct([...(guests.length > 0 ? everybody : []), ...rooms.slice(0, CHECKED_ROOMS_MAX)]);
   const busy = useBusyTimes(
     asked.map(({ email }) => email),
-    when,
+    periodAround(when),
     uid,
   );
 
@@ -199,8 +204,10 @@ export function GuestFields({ fields, uid, set, setWhen }: Props) {
               </Guest>
             ))}
           </ul>
-          {!when.isAllDay && <Availability people={everybody} {...{ busy, when, setWhen }} />}
-          {fields.rule && <p class="muted small">{t("calendar.one_date_checked")}</p>}
+          {!when.isAllDay && <Availability people={everybody} {...{ busy, when, setWhen, dates, uid }} />}
+          {isOfSeries && !when.isAllDay && (
+            <p class="muted small">{t(dates ? "calendar.year_checked" : "calendar.one_date_checked")}</p>
+          )}
         </>
       )}
     </div>

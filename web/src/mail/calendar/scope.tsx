@@ -6,7 +6,7 @@ import { tellFailure } from "./actions";
 import { ghost } from "./drag";
 import type { Scope } from "./series";
 import type { Occurrence } from "./server";
-import { inviteeOf, tellsGuests } from "./store";
+import { declinesByDeleting, inviteeOf, tellsGuests } from "./store";
 import { titleOf } from "./words";
 
 /** Only the organizer can split a series. */
@@ -21,15 +21,16 @@ const WORDS = {
 
 interface Props {
   choices: [Scope, label: string][];
-  isTold: boolean;
+  /** Says who gets a message. */
+  note: string | false;
   choose: (scope: Scope) => void;
 }
 
-function Question({ choices, isTold, choose }: Props) {
+function Question({ choices, note, choose }: Props) {
   useEffect(() => () => ghost.set(undefined), []);
   return (
     <div class="cal-scopes">
-      {isTold && <p>{t("calendar.guests_told", { done: "" })}</p>}
+      {note && <p>{note}</p>}
       {choices.map(([scope, label]) => (
         <button key={scope} onClick={() => choose(scope)}>
           {label}
@@ -43,7 +44,7 @@ function Question({ choices, isTold, choose }: Props) {
 }
 
 /**
- * For a single event it asks only if the guests will get a message, which no undo takes back. It closes any dialog, and
+ * For a single event it asks only if somebody will get a message, which no undo takes back. It closes any dialog, and
  * tells if the action fails.
  */
 export function withScope(
@@ -56,10 +57,13 @@ export function withScope(
     ghost.set(undefined);
     act(scope).catch(tellFailure);
   };
-  const [isSingle, isTold] = [occurrence.recurrenceId === undefined, tellsGuests(occurrence)];
-  if (isSingle && !isTold) return choose("all");
+  const isSingle = occurrence.recurrenceId === undefined;
+  const note = tellsGuests(occurrence)
+    ? t("calendar.guests_told", { done: "" })
+    : action === "delete" && declinesByDeleting(occurrence) && t("calendar.organizer_told", { done: "" });
+  if (isSingle && !note) return choose("all");
   const choices: Props["choices"] = isSingle
     ? [["all", t(WORDS[action].single)]]
     : scopesFor(occurrence).map((scope) => [scope, t(`calendar.scope.${scope}`)]);
-  openDialog(isSingle ? titleOf(occurrence) : t(WORDS[action].series), <Question {...{ choices, isTold, choose }} />);
+  openDialog(isSingle ? titleOf(occurrence) : t(WORDS[action].series), <Question {...{ choices, note, choose }} />);
 }

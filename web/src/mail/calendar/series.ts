@@ -1,17 +1,22 @@
 // Edits of a calendar object, which is a single event, or a series with the events that override its instances. These
 // functions return new objects, and make no request.
+import { childrenOf, type Component, propertiesOf, propertyOf, removeProperties, setValue } from "../dav/content_lines";
+import { DAY, dayAfter, daysBetween, type Period, type When } from "./days";
 import {
-  childrenOf,
-  type Component,
-  propertiesOf,
-  propertyOf,
-  removeProperties,
-  setValue,
-  textOf,
-} from "../dav/content_lines";
-import { DAY, dayAfter, daysBetween, type When } from "./days";
-import { blankFields, type Fields, isSame, raiseSequence, readFields, ruleOf, writeChanges } from "./event";
-import { firstDayOf, isSimple, movedDay, movedRule, patternOf, type Rule, tidy } from "./rule";
+  blankFields,
+  changedFields,
+  type Fields,
+  guestsOf,
+  isSame,
+  picked,
+  raiseSequence,
+  readFields,
+  resetAnswer,
+  ruleOf,
+  TEXTS,
+  writeChanges,
+} from "./event";
+import { daysOf, firstDayOf, isSamePattern, isSimple, movedDay, movedRule, type Rule, tidy } from "./rule";
 import {
   clockOfValue,
   instantOf,
@@ -37,17 +42,20 @@ export interface Edit {
 /** The series cannot follow its event to another day, because its rule is not a simple one. */
 export class ImmovableSeries extends Error {}
 
+/** The series would end before its first date. */
+export class EmptySeries extends Error {}
+
 export const eventsOf = (calendar: Component) => childrenOf(calendar, "vevent");
 export const masterOf = (calendar: Component) => eventsOf(calendar).find((one) => !propertyOf(one, "recurrence-id"));
 export const recurrenceIdOf = (calendar: Component, event: Component) => instantOf(calendar, event, "recurrence-id");
 
-const overridesOf = (calendar: Component) =>
+export const overridesOf = (calendar: Component) =>
   eventsOf(calendar).flatMap((event) => {
     const id = recurrenceIdOf(calendar, event);
     return id === undefined ? [] : [{ id, event }];
   });
 
-function dropOverrides(calendar: Component, isDropped: (id: number) => boolean): void {
+export function dropOverrides(calendar: Component, isDropped: (id: number) => boolean): void {
   const dropped = overridesOf(calendar).flatMap(({ id, event }) => (isDropped(id) ? [event] : []));
   calendar[2] = calendar[2].filter((child) => !dropped.includes(child));
 }
@@ -79,24 +87,41 @@ function notationAfter(calendar: Component, event: Component, { before, after }:
 }
 
 /** RFC 5545 §3.3.10: UNTIL is a date, floating or in UTC, as DTSTART demands. */
-function untilText(instant: number, { isDate, zone }: Notation): string {
+export function untilText(instant: number, { isDate, zone }: Notation): string {
   return zone ? `${clockText(instant)}Z` : clockText(LOCAL.clockOf(instant)).slice(0, isDate ? 10 : undefined);
 }
 
 /** The last moment at which an instance may start. A date stands for all of that day in the series' zone. */
-function untilOf(calendar: Component, until: string, notation: Notation): number {
+export function untilOf(calendar: Component, until: string, notation: Notation): number {
   const clock = clockOfValue(until);
   if (until.endsWith("Z")) return clock;
   return zoneOf(calendar, notation).instantOf(until.includes("T") ? clock : clock + DAY - 1000);
 }
 
-function writeRule(calendar: Component, event: Component, rule: Rule | undefined): void {
+export function writeRule(calendar: Component, event: Component, rule: Rule | undefined): void {
   const notation = notationFor(calendar, event);
   const until = rule?.until && untilText(untilOf(calendar, rule.until, notation), notation);
   setValue(event, "rrule", rule && tidy({ ...rule, until }), "recur");
 }
 
-const datesOf = (calendar: Component, master: Component, name: string) =>
+function checkEnd(calendar: Component, master: Component): void {
+  const until = ruleOf(master)?.until;
+  if (until && untilOf(calendar, until, notationFor(calendar, master)) < readWhen(calendar, master).start)
+    throw new EmptySeries();
+}
+
+/** The instances of the rule that start in the period, also excluded ones. Undefined if `daysOf` cannot tell. */
+export function startsByRule(calendar: Component, master: Component, { start, end }: Period): number[] | undefined {
+  const [rule, notation] = [ruleOf(master), notationFor(calendar, master)];
+  const zone = zoneOf(calendar, notation);
+  const first = zone.clockOf(readWhen(calendar, master).start);
+  const last = Math.min(end - 1, rule?.until ? untilOf(calendar, rule.until, notation) : Infinity);
+  return (rule && daysOf(rule, first, zone.clockOf(start), zone.clockOf(last)))
+    ?.map((day) => zone.instantOf(day + timeOfDay(first)))
+    .filter((its) => its >= start && its <= last);
+}
+
+export const datesOf = (calendar: Component, master: Component, name: string) =>
   propertiesOf(master, name).flatMap((one) => instantsOf(calendar, one));
 
 /** The instances that RDATE adds. Some programs repeat DTSTART there. */
@@ -104,7 +129,7 @@ export const addedDatesOf = (calendar: Component, master: Component) =>
   datesOf(calendar, master, "rdate").filter((its) => its !== instantOf(calendar, master, "dtstart"));
 
 /** Replaces each EXDATE and RDATE, or drops it if `map` gives undefined. */
-function mapDates(calendar: Component, master: Component, map: (instant: number) => number | undefined): void {
+export function mapDates(calendar: Component, master: Component, map: (instant: number) => number | undefined): void {
   const notation = notationFor(calendar, master);
   master[1] = master[1].flatMap((property) => {
     if (!["exdate", "rdate"].includes(property[0])) return [property];
@@ -120,9 +145,10 @@ export function newObject(fields: Fields): Component {
   const calendar: Component = ["vcalendar", [], [event]];
   setValue(calendar, "version", "2.0");
   setValue(calendar, "prodid", "-//Posthorn//Webmail//EN");
-  const edit = { before: { ...blankFields(fields.when, ""), reminders: [], isFree: false }, after: fields };
+  const edit = { before: { ...blankFields(fields.when, ""), isFree: false }, after: fields };
   writeChanges(event, edit.before, fields);
   writeFirstInstance(calendar, event, edit);
+  checkEnd(calendar, event);
   return calendar;
 }
 
@@ -137,47 +163,90 @@ function writeFirstInstance(calendar: Component, event: Component, edit: Edit): 
   writeRule(calendar, event, rule);
 }
 
-const timeOfDay = (clock: number) => ((clock % DAY) + DAY) % DAY;
-const changesTime = ({ before, after }: Edit) => !isSame([before.when, before.zone], [after.when, after.zone]);
-const changesRule = ({ before, after }: Edit) => !isSame(before.rule, after.rule);
+export const timeOfDay = (clock: number) => ((clock % DAY) + DAY) % DAY;
+export const changesTime = ({ before, after }: Edit) => !isSame([before.when, before.zone], [after.when, after.zone]);
+export const changesRule = ({ before, after }: Edit) => !isSame(before.rule, after.rule);
+
+/** An edit of nothing but the end, or one that ends the series before the edited date, has no "following" dates. */
+export function isForAll(edit: Edit): boolean {
+  const { before, after } = edit;
+  if (!changesRule(edit)) return false;
+  const notation = { isDate: after.when.isAllDay, zone: after.when.isAllDay ? "" : after.zone };
+  if (after.rule?.until && untilOf(["vcalendar", [], []], after.rule.until, notation) < after.when.start) return true;
+  return isSamePattern(before.rule, after.rule) && changedFields(before, after).length === 1;
+}
+
+/** The event of one instance alone, which it adds to `calendar` if need be. */
+export function overrideAt(calendar: Component, id: number): Component | undefined {
+  const found = eventAt(calendar, id);
+  if (!found || found !== masterOf(calendar)) return found;
+  const [event, notation] = [structuredClone(found), notationFor(calendar, found)];
+  removeProperties(event, "rrule", "rdate", "exrule", "exdate");
+  writeWhen(calendar, event, startingAt(readWhen(calendar, event), id), notation);
+  setTime(calendar, event, "recurrence-id", id, notation);
+  calendar[2].push(event);
+  return event;
+}
+
+/** An answer was given for a time, so the events to which `change` gives another one lose theirs. */
+function reschedule(calendar: Component, change: () => void): void {
+  const times = new Map(eventsOf(calendar).map((event) => [event, readWhen(calendar, event)]));
+  change();
+  for (const event of eventsOf(calendar))
+    if (!isSame(times.get(event), readWhen(calendar, event))) guestsOf(event).forEach(resetAnswer);
+}
 
 /** Changes one instance of a series. */
 export function editInstance(original: Component, id: number, edit: Edit): Component {
   const calendar = structuredClone(original);
-  let event = eventAt(calendar, id);
+  const event = overrideAt(calendar, id);
   if (!event) return calendar;
-  if (event === masterOf(calendar)) {
-    const notation = notationFor(calendar, event);
-    event = structuredClone(event);
-    removeProperties(event, "rrule", "rdate", "exrule", "exdate");
-    writeWhen(calendar, event, startingAt(readWhen(calendar, event), id), notation);
-    setTime(calendar, event, "recurrence-id", id, notation);
-    calendar[2].push(event);
-  }
   writeChanges(event, edit.before, edit.after);
   if (changesTime(edit)) {
-    writeWhen(calendar, event, edit.after.when, notationAfter(calendar, event, edit));
+    reschedule(calendar, () => writeWhen(calendar, event, edit.after.when, notationAfter(calendar, event, edit)));
     raiseSequence(event);
   }
   return calendar;
 }
 
-/** Changes a single event, or all of a series by way of its instance `id`. */
-export function editAll(original: Component, id: number | undefined, edit: Edit): Component {
+/** A date keeps these where it differs from its series. Not so `isPrivate`, which must hide all dates. */
+const OWN_FIELDS = [...TEXTS, "colour", "isFree"] as const;
+
+/** Writes into the series, into the edited date `id`, and into what the other dates from `firstId` on share with the series. */
+function writeShared(calendar: Component, id: number | undefined, { before, after }: Edit, firstId: number): void {
+  const master = masterOf(calendar);
+  const usual = master && readFields(calendar, master);
+  if (master) writeChanges(master, before, after);
+  for (const override of overridesOf(calendar).filter((one) => one.id >= firstId)) {
+    const own = readFields(calendar, override.event);
+    const kept = override.id === id ? [] : OWN_FIELDS.filter((name) => usual && own[name] !== usual[name]);
+    writeChanges(override.event, before, { ...after, ...picked(before, kept) });
+  }
+}
+
+/** Changes a single event, or all of a series by way of its instance `id`. Overrides before `firstId` keep their fields. */
+export function editAll(original: Component, id: number | undefined, edit: Edit, firstId = -Infinity): Component {
   const calendar = structuredClone(original);
   const master = masterOf(calendar);
-  for (const event of eventsOf(calendar)) writeChanges(event, edit.before, edit.after);
+  writeShared(calendar, id, edit, firstId);
   if (!master || !(changesTime(edit) || changesRule(edit))) return calendar;
   // Another client may have moved the event while the user changed only the rule, or the other way round.
   const now = fieldsAt(calendar, id) ?? edit.before;
   const when = changesTime(edit) ? edit.after.when : now.when;
   const after = { ...edit.after, when, rule: changesRule(edit) ? edit.after.rule : now.rule };
   const rebased = { before: { ...edit.before, when: now.when, rule: now.rule }, after };
-  if (id === undefined || (changesRule(edit) && !after.rule)) {
+  const write = () => {
+    if (id !== undefined && (after.rule || !changesRule(edit))) return moveSeries(calendar, master, id, rebased);
+    // The one event that is left is the date that the user has edited.
+    writeChanges(master, { ...now, ...picked(readFields(calendar, master), OWN_FIELDS) }, now);
     dropOverrides(calendar, () => true);
     removeProperties(master, "rdate", "exrule", "exdate");
     writeFirstInstance(calendar, master, rebased);
-  } else moveSeries(calendar, master, id, rebased);
+  };
+  // Another pattern may shift DTSTART, although the dates that remain have their times still.
+  if (changesTime(edit)) reschedule(calendar, write);
+  else write();
+  if (changesRule(edit)) checkEnd(calendar, master);
   for (const event of eventsOf(calendar)) raiseSequence(event);
   return calendar;
 }
@@ -218,16 +287,22 @@ function moveSeries(calendar: Component, master: Component, id: number, edit: Ed
   const lengthOf = (when: When) => [when.isAllDay, startingAt(when, 0).end];
   const shape = isSame(lengthOf(before.when), lengthOf(after.when)) ? old : after.when;
   const followed = before.rule && movedRule(before.rule, zoneOf(calendar, oldNotation).clockOf(id), to);
-  const hasNewPattern = changesRule(edit) && !isSame(rule && patternOf(rule), followed && patternOf(followed));
-  let until = rule?.until && untilOf(calendar, rule.until, notation);
-  if (until && before.rule?.until && rule?.until === before.rule.until) {
-    // The last instance must stay the last, so the end moves by as much as an instance at that time would.
-    const last = zoneOf(calendar, oldNotation).clockOf(untilOf(calendar, before.rule.until, oldNotation));
-    const lastStart = last - timeOfDay(last - zoneOf(calendar, oldNotation).clockOf(old.start));
-    until = move(zoneOf(calendar, oldNotation).instantOf(lastStart));
+  const hasNewPattern = changesRule(edit) && !isSamePattern(rule, followed);
+  const hasNewEnd = changesRule(edit) && rule?.until !== before.rule?.until;
+  let until = rule?.until ? untilOf(calendar, rule.until, notation) : undefined;
+  if (until && rule?.until && (rule.until.includes("T") || !changesRule(edit))) {
+    // The last instance must stay the last, so the end moves by as much as an instance at that time would. A rule that the
+    // user has set keeps the last day that they saw in it.
+    const oldZone = zoneOf(calendar, oldNotation);
+    const last = oldZone.clockOf(untilOf(calendar, rule.until, oldNotation));
+    const lastStart = last - timeOfDay(last - oldZone.clockOf(old.start));
+    const shown = hasNewEnd ? newZone.clockOf(until) : lastStart;
+    until = changesRule(edit)
+      ? newZone.instantOf(shown - timeOfDay(shown) + timeOfDay(clockOf(old.start)))
+      : move(oldZone.instantOf(lastStart));
   }
+  const isBeyondEnd = (instant: number) => instant > (until ?? Infinity);
 
-  dropOverrides(calendar, (its) => hasNewPattern || (!!until && move(its) > until));
   for (const override of overridesOf(calendar)) {
     const own = readWhen(calendar, override.event);
     const isInStep = isSame(own, startingAt(old, override.id));
@@ -237,89 +312,18 @@ function moveSeries(calendar: Component, master: Component, id: number, edit: Ed
   }
   const first = rule && hasNewPattern ? firstDayOf(rule, clockOf(old.start)) + timeOfDay(to) : clockOf(old.start);
   writeWhen(calendar, master, startingAt(shape, newZone.instantOf(first)), notation);
-  mapDates(calendar, master, move);
+  mapDates(calendar, master, (its) => (hasNewEnd && isBeyondEnd(move(its)) ? undefined : move(its)));
   writeRule(calendar, master, rule && { ...rule, until: until ? untilText(until, notation) : undefined });
+  if (changesRule(edit)) dropStrayOverrides(calendar, master, (its) => hasNewPattern || isBeyondEnd(its));
 }
 
-/** The instances before `id`, also excluded ones. `earlierIds` are those that the server has found. */
-function instancesBefore(calendar: Component, master: Component, id: number, earlierIds: number[]) {
-  const overridden = overridesOf(calendar).map((one) => one.id);
-  const all = [...new Set([...earlierIds, ...datesOf(calendar, master, "exdate"), ...overridden])].filter(
-    (its) => its < id,
-  );
+/** Drops the overrides of dates that the series no longer has. `isStray` decides if its rule is not simple. */
+function dropStrayOverrides(calendar: Component, master: Component, isStray: (id: number) => boolean): void {
+  const ids = overridesOf(calendar).map(({ id }) => id);
+  if (ids.length === 0) return;
+  const starts = startsByRule(calendar, master, { start: Math.min(...ids), end: Math.max(...ids) + 1 });
   const added = addedDatesOf(calendar, master);
-  return { all, byRule: all.filter((its) => !added.includes(its)), isAdded: added.includes(id) };
-}
-
-/** The series without the instances from `id` on. */
-export function endBefore(original: Component, id: number, earlierIds: number[]): Component {
-  const calendar = structuredClone(original);
-  const master = masterOf(calendar);
-  dropOverrides(calendar, (its) => its >= id);
-  if (!master) return calendar;
-  const [rule, notation] = [ruleOf(master), notationFor(calendar, master)];
-  const { byRule, isAdded } = instancesBefore(calendar, master, id, earlierIds);
-  // The rule may have ended before an RDATE, and a later end would give it more instances.
-  const hasEnded = rule?.until
-    ? untilOf(calendar, rule.until, notation) < id
-    : byRule.length >= (rule?.count ?? Infinity);
-  mapDates(calendar, master, (instant) => (instant < id ? instant : undefined));
-  if (rule && !(isAdded && hasEnded))
-    writeRule(calendar, master, { ...rule, count: undefined, until: untilText(id - 1000, notation) });
-  raiseSequence(master);
-  return calendar;
-}
-
-/**
- * A rule takes its day and time from DTSTART, which an RDATE would therefore shift. For an RDATE, a series that keeps its
- * pattern starts with the rule's last instance before it, and excludes that.
- */
-function startWith(calendar: Component, master: Component, id: number, earlierIds: number[], keepsPattern: boolean) {
-  const [rule, old, notation] = [ruleOf(master), readWhen(calendar, master), notationFor(calendar, master)];
-  const { all, byRule, isAdded } = instancesBefore(calendar, master, id, earlierIds);
-  const start =
-    rule && isAdded && keepsPattern ? Math.max(old.start, ...byRule.filter((its) => earlierIds.includes(its))) : id;
-  if (rule?.count) rule.count = Math.max(1, rule.count - byRule.filter((its) => its < start).length);
-  writeWhen(calendar, master, startingAt(old, start), notation);
-  mapDates(calendar, master, (instant) => (instant >= id ? instant : undefined));
-  for (const its of new Set([start, ...all]))
-    if (its >= start && its < id) master[1].push(timeProperty(calendar, "exdate", its, notation));
-}
-
-/** A new series with the instances from `id` on. */
-function continueFrom(original: Component, id: number, earlierIds: number[], keepsPattern: boolean): Component {
-  const calendar = structuredClone(original);
-  const master = masterOf(calendar);
-  if (master) startWith(calendar, master, id, earlierIds, keepsPattern);
-  dropOverrides(calendar, (its) => its < id);
-  const uid = crypto.randomUUID();
-  for (const event of eventsOf(calendar)) {
-    setValue(event, "uid", uid);
-    // The answers were given for the old series.
-    for (const [, parameters, , address] of propertiesOf(event, "attendee")) {
-      if (String(address).toLowerCase() === textOf(event, "organizer").toLowerCase()) continue;
-      Object.assign(parameters, { partstat: "NEEDS-ACTION", rsvp: "TRUE" });
-      delete parameters["schedule-status"];
-    }
-  }
-  return calendar;
-}
-
-/** The changed instances from `id` on, as a new series. A COUNT that the user has left alone goes on counting. */
-export function editFollowing(
-  original: Component,
-  id: number,
-  earlierIds: number[],
-  { before, after }: Edit,
-): Component {
-  const keepsPattern = isSame(before.rule && patternOf(before.rule), after.rule && patternOf(after.rule));
-  const rest = continueFrom(original, id, earlierIds, keepsPattern);
-  const count = fieldsAt(rest, id)?.rule?.count;
-  const continued = (fields: Fields) =>
-    fields.rule?.count && fields.rule.count === before.rule?.count
-      ? { ...fields, rule: { ...fields.rule, count } }
-      : fields;
-  return editAll(rest, id, { before: continued(before), after: continued(after) });
+  dropOverrides(calendar, (id) => !added.includes(id) && (starts ? !starts.includes(id) : isStray(id)));
 }
 
 /** Undefined if no event is left. An attendee must not raise SEQUENCE (RFC 6638 §3.2.2.1). */
@@ -330,16 +334,4 @@ export function removeInstance(original: Component, id: number, isOrganizer: boo
   master?.[1].push(timeProperty(calendar, "exdate", id, notationFor(calendar, master)));
   if (master && isOrganizer) raiseSequence(master);
   return eventsOf(calendar).length > 0 ? calendar : undefined;
-}
-
-/** Gives an older version of an object the answers that the current one has. */
-export function keepAnswers(older: Component, current: Component): void {
-  for (const event of eventsOf(older)) {
-    const latest = eventAt(current, recurrenceIdOf(older, event));
-    const answers = latest ? propertiesOf(latest, "attendee") : [];
-    for (const [, parameters, , address] of propertiesOf(event, "attendee")) {
-      const partstat = answers.find((one) => one[3] === address)?.[1].partstat;
-      if (partstat) parameters.partstat = partstat;
-    }
-  }
 }

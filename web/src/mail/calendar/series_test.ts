@@ -1,57 +1,22 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Component, parse, stringify } from "../dav/content_lines";
+import { stringify } from "../dav/content_lines";
 import { DAY, HOUR } from "./days";
 import { blankFields, conflictsOf, type Fields } from "./event";
+import { editFollowing, editInPlace, endBefore } from "./following";
+import { droppedDates } from "./meanwhile";
 import type { Rule } from "./rule";
 import {
   editAll,
-  editFollowing,
   editInstance,
-  endBefore,
-  eventsOf,
+  EmptySeries,
   fieldsAt,
   ImmovableSeries,
+  isForAll,
   newObject,
   removeInstance,
 } from "./series";
-
-/** Each text is one VEVENT, with a space between its lines. */
-const objectOf = (...events: string[]) =>
-  parse(
-    [
-      "BEGIN:VCALENDAR",
-      ...events.flatMap((one) => ["BEGIN:VEVENT", "UID:u", ...one.split(/\s+/), "END:VEVENT"]),
-      "END:VCALENDAR",
-    ].join("\r\n"),
-  );
-
-/** The lines of each event that begin with one of these names, sorted. */
-const linesOf = (object: Component | undefined, names = "DTSTART|DTEND|RRULE|EXDATE|RECURRENCE-ID") =>
-  eventsOf(object ?? ["", [], []]).map((event) =>
-    stringify(event)
-      .replaceAll("\r\n ", "")
-      .split("\r\n")
-      .filter((line) => new RegExp(`^(${names})[;:]`).test(line))
-      .sort()
-      .join(" ")
-      .replaceAll(";TZID=Europe/Berlin", "@"),
-  );
-
-const at = (text: string) => Date.parse(`2027-${text}Z`);
-
-function editOf(object: Component, id: number | undefined, change: (before: Fields) => Partial<Fields>) {
-  const before = fieldsAt(object, id);
-  assert.ok(before);
-  return { before, after: { ...before, ...change(before) } };
-}
-
-const shiftedBy =
-  (start: number, end = start) =>
-  ({ when }: Fields) => ({ when: { ...when, start: when.start + start, end: when.end + end } });
-const berlin = (name: string, time: string) => `${name};TZID=Europe/Berlin:2027${time}00`;
-const series = (rule: string, more = "") =>
-  `${berlin("DTSTART", "0301T0900")} ${berlin("DTEND", "0301T1000")} RRULE:${rule} ${more}`.trim();
+import { answersOf, at, berlin, editOf, guest, inStep, linesOf, objectOf, series, shiftedBy } from "./series_testing";
 
 test("an edit keeps the properties, parameters and components that the page does not know", () => {
   const unknown = ["X-PHONE;X-KIND=a:b\\,c", "ATTENDEE;X-NUM-GUESTS=2;PARTSTAT=ACCEPTED:MAILTO:Bob@a.test", "URL:"];
@@ -147,7 +112,7 @@ test("a series with an unusual rule can change its time, but not its day", () =>
   ]);
 });
 
-test("another end keeps the overrides before it, another pattern none, and no rule leaves the one event", () => {
+test("another end keeps the overrides before it, another pattern only its own, and no rule leaves the one event", () => {
   const override = (day: string) => `${berlin("RECURRENCE-ID", `${day}T0900`)} ${berlin("DTSTART", `${day}T1200`)}`;
   const [object, id] = [
     objectOf(series("FREQ=WEEKLY;BYDAY=MO"), override("0315"), override("0329")),
@@ -181,7 +146,7 @@ test("'following' splits the count, the exclusions and the overrides, and asks t
   );
   const id = at("03-22T08:00");
   assert.deepEqual(linesOf(endBefore(object, id, []), "RRULE|EXDATE"), [
-    "EXDATE@:20270308T090000 RRULE:FREQ=WEEKLY;UNTIL=20270322T075959Z",
+    "EXDATE@:20270308T090000 RRULE:FREQ=WEEKLY;UNTIL=20270315T080000Z",
   ]);
   const rest = editFollowing(
     object,
@@ -238,7 +203,7 @@ test("the end before an RDATE never extends the rule", () => {
   const rows = [
     ["FREQ=WEEKLY;COUNT=3", "FREQ=WEEKLY;COUNT=3"],
     ["FREQ=WEEKLY;UNTIL=20270308T080000Z", "FREQ=WEEKLY;UNTIL=20270308T080000Z"],
-    ["FREQ=WEEKLY;COUNT=4", "FREQ=WEEKLY;UNTIL=20270317T135959Z"],
+    ["FREQ=WEEKLY;COUNT=4", "FREQ=WEEKLY;UNTIL=20270315T080000Z"],
   ] as const;
   for (const [rule, ended] of rows)
     assert.deepEqual(linesOf(endBefore(withAdded(rule), ADDED, EARLIER), "RRULE|RDATE"), [`RRULE:${ended}`]);
@@ -272,5 +237,142 @@ test("guests that two people add and remove at once are merged, and only differe
   assert.deepEqual(conflictsOf(edit.before, { ...edit.after, title: "C" }, current), ["title"]);
   assert.deepEqual(linesOf(editAll(theirs, undefined, edit), "SUMMARY|ATTENDEE"), [
     "ATTENDEE:mailto:d@a.test ATTENDEE;PARTSTAT=ACCEPTED:mailto:c@a.test SUMMARY:B",
+  ]);
+});
+
+const [MARCH_8, MARCH_15] = [at("03-08T08:00"), at("03-15T08:00")];
+const withNotes = (rule = "FREQ=WEEKLY;BYDAY=MO") =>
+  objectOf(series(rule, "SUMMARY:A DESCRIPTION:Usual"), inStep("0315", "SUMMARY:A DESCRIPTION:Own"));
+
+test("'all' leaves a date the fields that it has of its own, unless it is the edited one", () => {
+  const object = withNotes();
+  const after = (id: number) =>
+    linesOf(
+      editAll(
+        object,
+        id,
+        editOf(object, id, () => ({ title: "B", description: "New", isPrivate: true })),
+      ),
+      "SUMMARY|DESCRIPTION|CLASS",
+    );
+  const usual = "CLASS:PRIVATE DESCRIPTION:New SUMMARY:B";
+  assert.deepEqual(after(MARCH_8), [usual, "CLASS:PRIVATE DESCRIPTION:Own SUMMARY:B"]);
+  assert.deepEqual(after(MARCH_15), [usual, usual]);
+});
+
+test("a new rule keeps the dates that it has too, and those with lost texts are named", () => {
+  const rows: [rule: Rule | undefined, id: number, texts: string, lostCount: number][] = [
+    [{ freq: "WEEKLY", byday: ["MO", "WE"] }, MARCH_8, "Usual Own", 0],
+    [{ freq: "WEEKLY", byday: "TU" }, MARCH_8, "Usual", 1],
+    [{ freq: "WEEKLY", byday: "MO", count: 2 }, MARCH_8, "Usual", 1],
+    [undefined, MARCH_8, "Usual", 1],
+    [undefined, MARCH_15, "Own", 0],
+  ];
+  for (const [rule, id, texts, lostCount] of rows) {
+    const object = withNotes();
+    const edit = editOf(object, id, () => ({ rule }));
+    const edited = editAll(object, id, edit);
+    const found = linesOf(edited, "DESCRIPTION").join(" ").replaceAll("DESCRIPTION:", "");
+    assert.deepEqual(
+      [found, droppedDates(object, [edited], id, edit).length],
+      [texts, lostCount],
+      JSON.stringify(rule),
+    );
+  }
+});
+
+test("only the dates whose time changes lose their answers", () => {
+  const movedAlone = `${berlin("RECURRENCE-ID", "0322T0900")} ${berlin("DTSTART", "0325T1500")} ${guest("TENTATIVE")}`;
+  const object = objectOf(
+    series("FREQ=WEEKLY", guest("ACCEPTED")),
+    inStep("0315", `LOCATION:X ${guest("ACCEPTED")}`),
+    movedAlone,
+  );
+  const after = (change: (before: Fields) => Partial<Fields>, edit = editAll) =>
+    answersOf(edit(object, MARCH_8, editOf(object, MARCH_8, change)));
+  const kept = ["ACCEPTED", "ACCEPTED", "TENTATIVE"];
+  assert.deepEqual(after(shiftedBy(HOUR)), ["NEEDS-ACTION", "NEEDS-ACTION", "TENTATIVE"]);
+  assert.deepEqual(
+    after(() => ({ title: "B", rule: { freq: "WEEKLY", until: "2027-04-30" } })),
+    kept,
+  );
+  assert.deepEqual(
+    after(shiftedBy(HOUR), (whole, _, edit) => editInstance(whole, MARCH_8, edit)),
+    [...kept, "NEEDS-ACTION"],
+  );
+});
+
+test("'following' in place leaves the earlier dates as they were, and keeps the UID and the answers", () => {
+  const object = objectOf(series("FREQ=WEEKLY", `DESCRIPTION:Old ${guest("ACCEPTED")}`));
+  const edit = editOf(object, MARCH_15, () => ({ description: "New" }));
+  const edited = editInPlace(object, MARCH_15, [...EARLIER, MARCH_15], edit);
+  assert.ok(edited);
+  assert.deepEqual(linesOf(edited, "DESCRIPTION|RECURRENCE-ID|UID|SEQUENCE"), [
+    "DESCRIPTION:New UID:u",
+    "DESCRIPTION:Old RECURRENCE-ID@:20270301T090000 UID:u",
+    "DESCRIPTION:Old RECURRENCE-ID@:20270308T090000 UID:u",
+  ]);
+  assert.deepEqual(answersOf(edited), ["ACCEPTED", "ACCEPTED", "ACCEPTED"]);
+  assert.equal(editInPlace(object, MARCH_15, [], edit), undefined);
+});
+
+test("a new end alone, or one before the edited date, is for the whole series", () => {
+  const object = objectOf(series("FREQ=WEEKLY;INTERVAL=1"));
+  const rows: [Partial<Fields>, boolean][] = [
+    [{ rule: { freq: "WEEKLY", until: "2027-04-30" } }, true],
+    [{ rule: { freq: "WEEKLY", count: 2 } }, true],
+    [{ rule: { freq: "DAILY", until: "2027-03-14" }, title: "B" }, true],
+    [{ rule: { freq: "WEEKLY", until: "2027-03-15" }, title: "B" }, false],
+    [{ rule: { freq: "DAILY" } }, false],
+    [{ title: "B" }, false],
+  ];
+  for (const [change, expected] of rows)
+    assert.equal(isForAll(editOf(object, MARCH_15, () => change)), expected, JSON.stringify(change));
+});
+
+test("a series cannot end before it starts", () => {
+  const object = objectOf(series("FREQ=WEEKLY"));
+  const edit = editOf(object, MARCH_15, () => ({ rule: { freq: "WEEKLY", until: "2027-02-28" } }));
+  assert.throws(() => editAll(object, MARCH_15, edit), EmptySeries);
+  assert.throws(() => newObject(edit.after), EmptySeries);
+});
+
+test("a new end drops the added dates after it", () => {
+  const object = withAdded("FREQ=WEEKLY");
+  const edit = editOf(object, MARCH_8, () => ({ rule: { freq: "WEEKLY", until: "2027-03-16" } }));
+  assert.deepEqual(linesOf(editAll(object, MARCH_8, edit), "RDATE"), [""]);
+});
+
+test("a series that is ended names no day that it has lost", () => {
+  const rows = [
+    ["FREQ=WEEKLY", "20270308T080000Z"],
+    ["FREQ=MONTHLY;BYMONTHDAY=1,15", "20270314T225959Z"],
+    ["FREQ=DAILY;BYHOUR=7,9", "20270315T075959Z"],
+  ] as const;
+  for (const [rule, until] of rows)
+    assert.deepEqual(linesOf(endBefore(objectOf(series(rule)), MARCH_15, []), "RRULE"), [
+      `RRULE:${rule};UNTIL=${until}`,
+    ]);
+});
+
+test("a rule that the user sets while moving the series keeps the last day that it shows", () => {
+  const object = objectOf(series("FREQ=WEEKLY;BYDAY=MO;UNTIL=20270322T080000Z"));
+  const change = (before: Fields) => ({
+    ...shiftedBy(HOUR)(before),
+    rule: { ...before.rule, freq: "WEEKLY", byday: ["MO", "TH"] },
+  });
+  assert.deepEqual(linesOf(editAll(object, MARCH_8, editOf(object, MARCH_8, change)), "RRULE"), [
+    "RRULE:FREQ=WEEKLY;BYDAY=MO,TH;UNTIL=20270322T090000Z",
+  ]);
+});
+
+test("an end that has moved in the editor before the rule was changed keeps its last date", () => {
+  const object = objectOf(series("FREQ=DAILY;UNTIL=20270322T080000Z"));
+  const change = (before: Fields) => ({
+    ...shiftedBy(-HOUR)(before),
+    rule: { freq: "WEEKLY", until: "2027-03-22T07:00:00Z" },
+  });
+  assert.deepEqual(linesOf(editAll(object, MARCH_8, editOf(object, MARCH_8, change)), "RRULE"), [
+    "RRULE:FREQ=WEEKLY;UNTIL=20270322T070000Z",
   ]);
 });

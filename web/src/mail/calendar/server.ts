@@ -6,7 +6,8 @@ import { element, findAll, hrefsIn, type Markup, textIn } from "../dav/xml";
 import { DAY, type Period, utcText } from "./days";
 import { type Fields, readFields } from "./event";
 import { busyPeriodsOf } from "./free_time";
-import { eventsOf, masterOf, recurrenceIdOf } from "./series";
+import { eventMatcherOf, exactTests, longestWordOf, looseTests, SHORT_PROPERTIES, shownOf } from "./search";
+import { eventsOf, recurrenceIdOf } from "./series";
 import { clockText } from "./zones";
 
 /** A single event, or one instance of a series. The server's expansion leaves out its zone and its rule. */
@@ -30,8 +31,7 @@ function occurrencesOf(calendar: string, { href, properties }: Resource): Occurr
   try {
     const object = parse(textIn(properties, "c:calendar-data"));
     const etag = textIn(properties, "d:getetag");
-    const master = masterOf(object);
-    return (master ? [master] : eventsOf(object)).map((event) => {
+    return eventsOf(object).map((event) => {
       const recurrenceId = recurrenceIdOf(object, event);
       const isMasked = textOf(event, "x-posthorn-masked") !== "";
       return {
@@ -56,13 +56,14 @@ const rangeOf = ({ start, end }: Period) => ({ start: utcText(start - DAY), end:
 const expandedData = (period: Period) =>
   wanted("d:getetag", element("c:calendar-data", [element("c:expand", [], rangeOf(period))]));
 
-const filterOf = (test: Markup) =>
-  element("c:filter", [
-    element("c:comp-filter", [element("c:comp-filter", [test], { name: "VEVENT" })], { name: "VCALENDAR" }),
-  ]);
+function filterOf(tests: Markup[]): Markup {
+  const ofEvent = element("c:comp-filter", tests, { name: "VEVENT", ...(tests.length > 1 && { test: "anyof" }) });
+  return element("c:filter", [element("c:comp-filter", [ofEvent], { name: "VCALENDAR" })]);
+}
 
-async function query(calendar: string, data: Markup, test: Markup) {
-  const resources = await report(calendar, 1, "c:calendar-query", [data, filterOf(test)]);
+/** For the objects that pass any of the tests. */
+async function query(calendar: string, data: Markup, ...tests: Markup[]) {
+  const resources = await report(calendar, 1, "c:calendar-query", [data, filterOf(tests)]);
   const found = resources.map((resource) => occurrencesOf(calendar, resource));
   // A series whose rule the server does not expand, such as an hourly one, matches without any instance.
   return { occurrences: found.flatMap((one) => one ?? []), hasGaps: found.some((one) => !one?.length) };
@@ -72,38 +73,45 @@ async function query(calendar: string, data: Markup, test: Markup) {
 export const fetchOccurrences = (calendar: string, period: Period) =>
   query(calendar, expandedData(period), element("c:time-range", [], rangeOf(period)));
 
-/** The same for some of the calendar's objects. */
-export async function fetchInstances(calendar: string, hrefs: string[], period: Period): Promise<Occurrence[]> {
+async function multiget(calendar: string, data: Markup, hrefs: string[]): Promise<Occurrence[]> {
   if (hrefs.length === 0) return [];
-  const content = [expandedData(period), ...hrefs.map((href) => element("d:href", href))];
+  const content = [data, ...hrefs.map((href) => element("d:href", href))];
   return (await report(calendar, 1, "c:calendar-multiget", content)).flatMap(
     (one) => occurrencesOf(calendar, one) ?? [],
   );
 }
 
-const SEARCHED_PROPERTIES = ["SUMMARY", "LOCATION", "DESCRIPTION", "ATTENDEE"];
+/** The same for some of the calendar's objects. */
+export const fetchInstances = (calendar: string, hrefs: string[], period: Period) =>
+  multiget(calendar, expandedData(period), hrefs);
+
 const SEARCHED_DAYS = 400;
-const FOUND_INSTANCES_MAX = 5;
 /** Series beyond this many are shown with their first instance. */
 const EXPANDED_SERIES_MAX = 50;
 
+/** The stored events of the objects that have the word. Many pass the loose tests, so those bring only what they test. */
+async function fetchEventsWith(calendar: string, word: string): Promise<Occurrence[]> {
+  const whole = wanted("d:getetag", "c:calendar-data");
+  const properties = SHORT_PROPERTIES.map((name) => element("c:prop", [], { name }));
+  const shape = element("c:comp", [element("c:comp", properties, { name: "VEVENT" })], { name: "VCALENDAR" });
+  const [exact, loose] = await Promise.all([
+    query(calendar, whole, ...exactTests(word)),
+    query(calendar, wanted(element("c:calendar-data", [shape])), ...looseTests(word)),
+  ]);
+  const others = new Set(loose.occurrences.filter(eventMatcherOf(word)).map(({ href }) => href));
+  for (const { href } of exact.occurrences) others.delete(href);
+  return [...exact.occurrences, ...(await multiget(calendar, whole, [...others]))];
+}
+
 /** Of a series it gives the next instances, or else the first one. */
 export async function searchCalendar({ href: calendar }: Collection, text: string): Promise<Occurrence[]> {
-  const match = element("c:text-match", text, { collation: "i;unicode-casemap" });
-  const byProperty = SEARCHED_PROPERTIES.map((name) =>
-    query(calendar, wanted("d:getetag", "c:calendar-data"), element("c:prop-filter", [match], { name })),
-  );
-  const matches = (await Promise.all(byProperty)).flatMap(({ occurrences }) => occurrences);
-  const found = [...new Map(matches.map((one) => [one.key, one])).values()];
+  const [word, matches] = [longestWordOf(text), eventMatcherOf(text)];
+  const found = word ? (await fetchEventsWith(calendar, word)).filter(matches) : [];
   const series = found.filter((one) => one.rule).map((one) => one.href);
   const coming = { start: Date.now(), end: Date.now() + SEARCHED_DAYS * DAY };
   const instances = await fetchInstances(calendar, series.slice(0, EXPANDED_SERIES_MAX), coming);
-  return found.flatMap((one) => {
-    if (!one.rule) return one;
-    const next = instances.filter(({ href }) => href === one.href).sort((a, b) => a.when.start - b.when.start);
-    const first = { ...one, recurrenceId: one.when.start, key: keyOf(one.href, one.when.start) };
-    return next.length > 0 ? next.slice(0, FOUND_INSTANCES_MAX) : first;
-  });
+  const firstOf = (one: Occurrence) => ({ ...one, recurrenceId: one.when.start, key: keyOf(one.href, one.when.start) });
+  return shownOf(found, instances.filter(matches), firstOf);
 }
 
 /**

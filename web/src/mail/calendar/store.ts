@@ -66,6 +66,13 @@ export function tellsGuests(event: Fields & { calendar: string; recurrenceId?: n
   return isOurs && attendees.some(({ email }) => email !== organizer.email);
 }
 
+/** Whether the server tells the organizer that the calendar's owner declines, if the event is deleted. */
+export function declinesByDeleting(event: Occurrence): boolean {
+  const invitee = inviteeOf(event);
+  if (!invitee || event.isCancelled) return false;
+  return event.recurrenceId !== undefined || (invitee.status !== "declined" && event.when.end > Date.now());
+}
+
 export const mayEdit = (occurrence: Occurrence) => isWritable(calendarOf(occurrence.calendar)) && !occurrence.isMasked;
 /** An invitee can only answer, and set reminders. */
 export const mayMove = (occurrence: Occurrence) => mayEdit(occurrence) && !inviteeOf(occurrence);

@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { retryNow } from "../jmap/client";
-import { HOUR } from "./days";
+import { parse } from "../dav/content_lines";
+import { comingDates } from "./dates";
+import { DAY, HOUR, type Period } from "./days";
 import { blankFields, type Fields, withOrganizer } from "./event";
 import type { Scope } from "./series";
 import type { Occurrence } from "./server";
-import { Conflict, createEvent, loadEvent, removeEvent, saveEdit, undoWrites } from "./writes";
+import { Conflict, createEvent, loadEvent, Missing, removeEvent, saveEdit, undoWrites, Warning } from "./writes";
 
 const HREF = "/calendar/event.ics";
 const START = Date.UTC(2027, 2, 1, 9);
@@ -47,7 +49,7 @@ async function begin(more: Partial<Fields> = {}): Promise<Occurrence> {
   faults = [];
   const fields = { ...blankFields({ isAllDay: false, start: START, end: START + HOUR }, "UTC"), title: "Old", ...more };
   await createEvent(HREF, fields);
-  return loadEvent({
+  const { occurrence } = await loadEvent({
     ...fields,
     key: "",
     calendar: "/calendar/",
@@ -56,6 +58,7 @@ async function begin(more: Partial<Fields> = {}): Promise<Occurrence> {
     uid: "",
     recurrenceId: more.rule && NEXT_WEEK,
   });
+  return occurrence;
 }
 
 const targetOf = (occurrence: Occurrence, scope: Scope) => ({ occurrence, scope, expand: () => Promise.resolve([]) });
@@ -144,4 +147,128 @@ test("undo keeps an answer that has come meanwhile", async () => {
   changeElsewhere("NEEDS-ACTION", "ACCEPTED");
   await undoWrites(writes);
   assert.match(stored(), /SUMMARY:Old.*PARTSTAT=ACCEPTED/s);
+});
+
+const WEEK = 7 * DAY;
+const WEEKLY = { rule: { freq: "WEEKLY" } };
+const MEETING = {
+  ...WEEKLY,
+  organizer: { ...GUEST, email: "me@a.test" },
+  attendees: [{ ...GUEST, status: "accepted" }],
+};
+
+/** For series none of whose dates has moved alone. */
+function expand(calendar: string, hrefs: string[], { start, end }: Period): Promise<Occurrence[]> {
+  const instancesOf = (href: string) =>
+    (comingDates(parse(objects.get(href) ?? ""), start - DAY) ?? [])
+      .filter((when) => when.start < end + DAY)
+      .map((when) => ({
+        ...blankFields(when, ""),
+        key: "",
+        calendar,
+        href,
+        etag: "",
+        uid: "",
+        recurrenceId: when.start,
+      }));
+  return Promise.resolve(hrefs.flatMap(instancesOf));
+}
+
+/** Opens the date that is so many weeks after the first. Saving gives what it has been told, which the next time overrules. */
+async function openEditor(event: Occurrence, weeks: number) {
+  const { occurrence, object: seen } = await loadEvent({ ...event, etag: "", recurrenceId: START + weeks * WEEK });
+  const overruled: string[] = [];
+  return (scope: Scope, change: Partial<Fields>) =>
+    saveEdit(
+      { occurrence, scope, expand, seen, overruled },
+      { before: occurrence, after: { ...occurrence, ...change } },
+    ).then(
+      () => undefined,
+      (error: unknown) => (overruled.push((error as Error).message), error),
+    );
+}
+
+const hourAt = (start: number) => ({ when: { isAllDay: false, start, end: start + HOUR } });
+const titles = () => [...objects.values()].map((text) => /SUMMARY:(\w+)/.exec(text)?.[1]);
+
+test("'all' in an older editor reaches the parts that were split off since, and no others", async () => {
+  for (const weeks of [1, 3]) {
+    const event = await begin(WEEKLY);
+    await (
+      await openEditor(event, 8)
+    )("following", hourAt(START + 8 * WEEK + HOUR));
+    const older = await openEditor(event, weeks);
+    await (
+      await openEditor(event, 2)
+    )("following", hourAt(START + 2 * WEEK + HOUR));
+    assert.equal(await older("all", { title: "New" }), undefined);
+    assert.deepEqual(titles(), ["New", "Old", "New"]);
+  }
+});
+
+test("a series that another client has ended is changed only after a warning", async () => {
+  const older = await openEditor(await begin(WEEKLY), 1);
+  changeElsewhere("FREQ=WEEKLY", "FREQ=WEEKLY;COUNT=3");
+  assert.ok((await older("all", { title: "New" })) instanceof Warning);
+  assert.deepEqual(titles(), ["Old"]);
+  await older("all", { title: "New" });
+  assert.deepEqual(titles(), ["New"]);
+});
+
+test("a change of the series conflicts also behind a date's own text, and can be overruled", async () => {
+  const event = await begin(WEEKLY);
+  await (
+    await openEditor(event, 1)
+  )("this", { title: "Own" });
+  const older = await openEditor(event, 1);
+  changeElsewhere("SUMMARY:Old", "SUMMARY:Theirs");
+  const error = await older("all", { title: "Mine" });
+  assert.ok(error instanceof Conflict);
+  assert.equal(error.theirs?.title, "Theirs");
+  await older("all", { title: "Mine" });
+  assert.deepEqual(titles(), ["Mine"]);
+});
+
+test("a date is found again after its series has moved or was split, but not after its deletion", async () => {
+  const rows = [
+    ["all", 2 * DAY],
+    ["following", HOUR],
+    ["this", undefined],
+  ] as const;
+  for (const [scope, shift] of rows) {
+    const event = await begin(WEEKLY);
+    const older = await openEditor(event, 3);
+    if (shift) await (await openEditor(event, 1))(scope, hourAt(NEXT_WEEK + shift));
+    else await removeEvent(targetOf({ ...event, recurrenceId: START + 3 * WEEK }, scope), true);
+    const error = await older("this", { description: "Notes" });
+    assert.ok(error instanceof Missing);
+    assert.equal(error.successor?.occurrence.recurrenceId, shift && START + 3 * WEEK + shift, scope);
+  }
+});
+
+test("a pattern that drops a date's text is saved only after a warning", async () => {
+  const event = await begin(WEEKLY);
+  await (
+    await openEditor(event, 2)
+  )("this", { description: "Notes" });
+  const saveIt = await openEditor(event, 1);
+  assert.ok((await saveIt("all", { rule: { freq: "MONTHLY" } })) instanceof Warning);
+  assert.match(stored(), /Notes/);
+  assert.equal(await saveIt("all", { rule: { freq: "MONTHLY" } }), undefined);
+});
+
+test("a new end or text for the following dates neither splits a meeting nor resets an answer", async () => {
+  for (const change of [{ rule: { freq: "WEEKLY", until: "2027-03-09" } }, { description: "New" }]) {
+    assert.equal(await (await openEditor(await begin(MEETING), 4))("following", change), undefined);
+    assert.equal(objects.size, 1);
+    assert.match(stored(), /UNTIL=20270309T235959Z|DESCRIPTION:New/);
+    assert.doesNotMatch(stored(), /NEEDS-ACTION/);
+  }
+});
+
+test("a meeting with too many earlier dates is split only after a warning", async () => {
+  const saveIt = await openEditor(await begin({ ...MEETING, rule: { freq: "DAILY" } }), 20);
+  assert.ok((await saveIt("following", { title: "New" })) instanceof Warning);
+  await saveIt("following", { title: "New" });
+  assert.deepEqual(titles(), ["Old", "New"]);
 });

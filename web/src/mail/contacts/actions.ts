@@ -5,6 +5,7 @@ import { asPendingWrite } from "../lifecycle";
 import { notify, notifyFailure } from "../ui/toasts";
 import { formatAddress } from "../write/addresses";
 import { compose } from "../write/composer";
+import { leftOutText } from "../write/correspondents";
 import {
   type Contact,
   type Group,
@@ -16,7 +17,7 @@ import {
 } from "./contact";
 import { fetchCards } from "./server";
 import { refreshBooks } from "./store";
-import { firstAddresses } from "./suggestions";
+import { namesWithoutAddress, preferredAddresses } from "./suggestions";
 import { changeCard, Conflict, createCard, Deleted, hrefFor, removeCard } from "./writes";
 
 /** The page's own refusals get their text. */
@@ -78,8 +79,11 @@ export async function renameGroup({ card, name: old, people }: Group, name: stri
     await (name ? changeCard(card.href, (lines) => withGroupName(lines, name)) : removeCard(card.href, card.etag));
 }
 
-export const writeTo = (people: Contact[]) =>
-  compose({ mailto: `mailto:${encodeURIComponent(firstAddresses(people).map(formatAddress).join(", "))}` });
+export function writeTo(people: Contact[]): void {
+  const leftOut = namesWithoutAddress(people);
+  if (leftOut.length > 0) notify({ text: leftOutText(leftOut) });
+  compose({ mailto: `mailto:${encodeURIComponent(preferredAddresses(people).map(formatAddress).join(", "))}` });
+}
 
 /** XML has turned the line ends into LF. */
 export function exportContacts(name: string, contacts: Contact[]): void {

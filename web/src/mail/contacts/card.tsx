@@ -17,7 +17,7 @@ import { type Entry, type Fields, isFilled, type List, LISTS, readFields } from 
 import { parseCard } from "./lines";
 import { Picture, Portrait } from "./photos";
 import { useBooks } from "./store";
-import { firstAddresses } from "./suggestions";
+import { preferredAddresses } from "./suggestions";
 import { groupView } from "./views";
 import { birthdayText, labelText, postalText, titleAt } from "./words";
 
@@ -90,7 +90,7 @@ export function Card({ contact }: { contact: Contact }) {
   const { href, etag, name } = contact;
   const groups = useBooks().groups.filter(({ people }) => people.includes(contact));
   const { data, error } = useLoading(href + etag, async () => readFields(parseCard((await get(href))?.text ?? "")));
-  const email = firstAddresses([contact])[0]?.email;
+  const email = preferredAddresses([contact])[0]?.email;
   return (
     <div class="card-view" aria-busy={!data && error === undefined}>
       <div class="card-head">

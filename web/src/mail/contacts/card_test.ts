@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { matcherOf } from "../write/matching";
 import { contactOf, groupsOf, newGroupCard, withCategoryReplaced, withMember, withoutMember } from "./contact";
 import { blankCard, type Fields, photoOf, readFields, splitName, withFields } from "./fields";
 import { type Line, merge, parseCard, writeCard } from "./lines";
@@ -119,4 +120,20 @@ test("a contact is suggested by its name with all addresses, or by one address",
   const found = (typed: string) => matchingAddresses([ann, bob], typed, 6).map(({ email }) => email);
   assert.deepEqual(found("mull"), ["ann@x.test", "am@home.test"]);
   assert.deepEqual(found("home"), ["am@home.test"]);
+});
+
+test("a group has its members' preferred addresses, and names those without one", () => {
+  const people = [
+    ["FN:Three", "EMAIL:a@x.test", "EMAIL;type=INTERNET;type=pref:b@x.test"],
+    ["FN:Four", "EMAIL:c@x.test", "EMAIL;PREF=2:d@x.test", "EMAIL;PREF=1:e@x.test"],
+    ["FN:Kim", "TEL:1"],
+  ].map((lines) => contact("/b/x", card(...lines, "CATEGORIES:Team")));
+  const [group] = matchingGroups(groupsOf(people), "team");
+  assert.deepEqual([group?.addresses.map(({ email }) => email), group?.leftOut], [["b@x.test", "e@x.test"], ["Kim"]]);
+});
+
+test("a contact is found without its special letters, and by its postal address", () => {
+  const { searchable } = contact("/b/x", card("FN:Søren Weiß", "ADR:;;Hof 2\\nÆblevej;Łódź;;90-001;"));
+  for (const typed of ["soren", "Søren", "weiss", "lodz", "aeble", "90-001"])
+    assert.ok(matcherOf(typed)(searchable), typed);
 });

@@ -3,7 +3,17 @@
 import { withoutBidiControls } from "../ui/people";
 import { searchableText } from "../write/matching";
 import { blankCard, companyOf, entriesOf, isVersion4, nameOfCard, textOf } from "./fields";
-import { escapeText, type Line, lineOf, linesNamed, splitValue, unescapeText, valueOf, withValue } from "./lines";
+import {
+  escapeText,
+  type Line,
+  lineOf,
+  linesNamed,
+  splitValue,
+  typesOf,
+  unescapeText,
+  valueOf,
+  withValue,
+} from "./lines";
 
 const KINDS = ["KIND", "X-ADDRESSBOOKSERVER-KIND"];
 const MEMBERS = ["MEMBER", "X-ADDRESSBOOKSERVER-MEMBER"];
@@ -19,6 +29,7 @@ export const LISTED_PROPERTIES = [
   "TITLE",
   "EMAIL",
   "TEL",
+  "ADR",
   "CATEGORIES",
   ...KINDS,
   ...MEMBERS,
@@ -31,6 +42,7 @@ export interface Contact {
   book: string;
   uid: string;
   name: string;
+  /** The preferred one is first. */
   emails: string[];
   /** Stands below the name in the list. */
   detail: string;
@@ -56,12 +68,29 @@ const bareUid = (uid: string) => uid.replace(/^urn:uuid:/i, "");
 
 const categoriesIn = ({ value }: Line) => splitValue(value, ",").map((one) => unescapeText(one).trim());
 
+/** The lowest is preferred. vCard 3.0 has TYPE=pref, and 4.0 has PREF from 1 to 100 (RFC 6350 §5.3). */
+function rankOf(line: Line): number {
+  const given = Number(line.parameters.map((one) => /^pref="?(\d+)/i.exec(one)?.[1]).find(Boolean));
+  return given || (typesOf(line).includes("pref") ? 1 : 101);
+}
+
 export function contactOf(href: string, etag: string, card: Line[]): Contact {
-  const values = (name: "EMAIL" | "TEL") => entriesOf(card, name).flatMap(({ parts }) => parts[0] || []);
+  const ranked = (name: string) => linesNamed(card, name).sort((a, b) => rankOf(a) - rankOf(b));
+  const values = (name: "EMAIL" | "TEL") => entriesOf(ranked(name), name).flatMap(({ parts }) => parts[0] || []);
+  const places = entriesOf(card, "ADR").map(({ parts }) => parts.join(" ").replace(/[\s,]+/g, " "));
   const [name, emails, phones] = [withoutBidiControls(nameOfCard(card)), values("EMAIL"), values("TEL")];
   const isGroup = linesNamed(card, ...KINDS).some(({ value }) => /^group$/i.test(value));
   const digits = phones.map((phone) => phone.replace(/\D/g, ""));
-  const words = [name, textOf(card, "NICKNAME"), textOf(card, "ORG"), textOf(card, "TITLE"), emails, phones, digits];
+  const words = [
+    name,
+    textOf(card, "NICKNAME"),
+    textOf(card, "ORG"),
+    textOf(card, "TITLE"),
+    emails,
+    phones,
+    digits,
+    places,
+  ];
   return {
     href,
     etag,

@@ -7,12 +7,17 @@ import type { Contact, Group } from "./contact";
 export interface GroupOfRecipients {
   name: string;
   addresses: EmailAddress[];
+  /** The names of the members who have no address. */
+  leftOut: string[];
 }
 
 const addressesOf = ({ name, emails }: Contact): EmailAddress[] =>
   emails.filter(isValidAddress).map((email) => ({ name: name === email ? null : name, email }));
 
-export const firstAddresses = (people: Contact[]) => people.flatMap((person) => addressesOf(person).slice(0, 1));
+export const preferredAddresses = (people: Contact[]) => people.flatMap((person) => addressesOf(person).slice(0, 1));
+
+export const namesWithoutAddress = (people: Contact[]) =>
+  people.filter((person) => addressesOf(person).length === 0).map(({ name }) => name);
 
 /** It stops after about `count` addresses. A company or a phone number does not count here. */
 export function matchingAddresses(people: Contact[], typed: string, count: number): EmailAddress[] {
@@ -30,6 +35,6 @@ export function matchingGroups(groups: Group[], typed: string): GroupOfRecipient
   const matches = matcherOf(typed);
   return groups
     .filter(({ name }) => matches(searchableText(name)))
-    .map(({ name, people }) => ({ name, addresses: firstAddresses(people) }))
+    .map(({ name, people }) => ({ name, addresses: preferredAddresses(people), leftOut: namesWithoutAddress(people) }))
     .filter(({ addresses }) => addresses.length > 0);
 }

@@ -1,12 +1,19 @@
 // The user's day around an invitation, with the events that conflict with it.
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
+import { useLoading } from "../../core/loading";
+import { myAddress } from "../../core/session";
 import { t } from "../../core/texts";
+import { comingDates } from "../calendar/dates";
 import { dayAfter, overlaps, startOfDay, type When, wholeDay } from "../calendar/days";
-import type { Occurrence } from "../calendar/server";
-import { inviteeOf, occurrencesIn, progressOf, useCalendars, watch } from "../calendar/store";
+import { ruleOf } from "../calendar/event";
+import { isBusyAt, monthsAround } from "../calendar/free_time";
+import { masterOf } from "../calendar/series";
+import { fetchBusyTimes, type Occurrence } from "../calendar/server";
+import { inviteeOf, isOwn, occurrencesIn, progressOf, useCalendars, watch } from "../calendar/store";
 import { linkToDay } from "../calendar/views";
 import { format, hoursText, titleOf } from "../calendar/words";
+import { parse, textOf } from "../dav/content_lines";
 import { MailIcon } from "../ui/icons";
 
 /** Before and after the invitation. */
@@ -18,6 +25,8 @@ const DAYS_MAX = 31;
 interface Props {
   title: string;
   when: When;
+  /** The invitation's iCalendar text. */
+  text: string;
   /** Whose calendars count. */
   owner: string;
   /** Of the invitation's own event, if a calendar has it. */
@@ -28,7 +37,32 @@ interface Props {
 
 const isAttended = (event: Occurrence) => !event.isCancelled && inviteeOf(event)?.status !== "declined";
 
-export function Day({ title, when, owner, href, children }: Props) {
+/** The later dates of a series on which the owner is busy. Null if the page cannot tell. */
+async function findClashes({ text, when, owner }: Omit<Props, "title" | "href" | "children">, mayAsk: boolean) {
+  const object = parse(text);
+  const master = masterOf(object);
+  if (!master || !(ruleOf(master) || textOf(master, "rdate"))) return [];
+  const dates = comingDates(object, when.start)?.filter(({ start }) => start !== when.start);
+  if (dates?.length === 0) return [];
+  if (!dates || !mayAsk) return null;
+  const busy = (await fetchBusyTimes(myAddress(), [owner], monthsAround(dates), textOf(master, "uid"))).get(owner);
+  return busy ? dates.filter((date) => isBusyAt(busy, date)) : null;
+}
+
+function LaterConflicts({ clashes }: { clashes: When[] }) {
+  return (
+    <p class="invitation-later">
+      <em>{t("invitation.later_conflicts", { count: clashes.length })}</em>
+      {clashes.slice(0, CONFLICTS_MAX).map(({ start }) => (
+        <a key={start} href={linkToDay(start)}>
+          {format("date", start)}
+        </a>
+      ))}
+    </p>
+  );
+}
+
+export function Day({ title, when, text, owner, href, children }: Props) {
   const calendars = useCalendars().filter((one) => one.owner === owner);
   const [start, end] = [
     startOfDay(when.start),
@@ -36,7 +70,12 @@ export function Day({ title, when, owner, href, children }: Props) {
   ];
   useLayoutEffect(() => watch({ start, end }, (one) => one.owner === owner), [start, end, owner]);
   const { isLoading, error } = progressOf({ start, end }, calendars);
-  if (isLoading) return null;
+  // In another's busy time, the server would count the filed meeting itself.
+  const mayAsk = !href || calendars.some(isOwn);
+  const { data: clashes } = useLoading(`${owner} ${when.start}`, () =>
+    findClashes({ text, when, owner }, mayAsk).catch(() => null),
+  );
+  if (isLoading || clashes === undefined) return null;
   if (error !== undefined) return <>{children}</>;
 
   const others = occurrencesIn({ start, end }, calendars).filter((one) => one.href !== href && isAttended(one));
@@ -56,12 +95,14 @@ export function Day({ title, when, owner, href, children }: Props) {
       <div class="invitation-day">
         <p>
           <a href={linkToDay(start)}>{format("day", start)}</a>
-          <span class={conflicts.length > 0 ? "bad" : "good"}>
-            <MailIcon name={conflicts.length > 0 ? "warning" : "check"} />
-            {conflicts.length > 0
-              ? t("invitation.conflicts", { count: conflicts.length })
-              : t("invitation.no_conflict")}
-          </span>
+          {(conflicts.length > 0 || !clashes?.length) && (
+            <span class={conflicts.length > 0 ? "bad" : "good"}>
+              <MailIcon name={conflicts.length > 0 ? "warning" : "check"} />
+              {conflicts.length > 0
+                ? t("invitation.conflicts", { count: conflicts.length })
+                : t("invitation.no_conflict")}
+            </span>
+          )}
         </p>
         {rows.length > 1 && (
           <ul>
@@ -74,6 +115,8 @@ export function Day({ title, when, owner, href, children }: Props) {
             ))}
           </ul>
         )}
+        {!clashes && <p class="invitation-later muted">{t("invitation.one_date_checked")}</p>}
+        {!!clashes?.length && <LaterConflicts clashes={clashes} />}
       </div>
       {children}
     </>

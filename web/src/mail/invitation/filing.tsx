@@ -167,7 +167,7 @@ function Scheduling({ calendar, ...props }: Props & { calendar: Collection }) {
     <>
       {isWarning && <Warning {...data} />}
       {mayAnswer && when ? (
-        <Day title={titleOf({ title: event.summary })} owner={calendar.owner} {...{ when, href }}>
+        <Day title={titleOf({ title: event.summary })} owner={calendar.owner} text={props.text} {...{ when, href }}>
           {actions}
         </Day>
       ) : (

@@ -4,7 +4,17 @@ import { formatDuration } from "../../core/format";
 import { t } from "../../core/texts";
 import { Preferences } from "../../shell/preferences";
 import { Card } from "../../ui/layout";
-import { conversations, density, format, listWidth, readingPane, shortcuts, sideWidth, undoSeconds } from "../choices";
+import {
+  conversations,
+  density,
+  format,
+  listWidth,
+  readingPane,
+  shortcuts,
+  sideWidth,
+  undoSeconds,
+  usualReminder,
+} from "../choices";
 import { ReadingSettings } from "../read/settings";
 import { UNDO_CHOICES } from "../write/preferences";
 import { ChoiceCheckbox, ChoiceSelect } from "./controls";
@@ -49,6 +59,11 @@ export const AppearanceSection = () => (
 const undoTexts = () =>
   Object.fromEntries(UNDO_CHOICES.map((seconds) => [seconds, seconds ? formatDuration(seconds) : t("common.off")]));
 
+const reminderTexts = () =>
+  Object.fromEntries(
+    usualReminder.values?.map((one) => [one, one === "off" ? t("common.off") : formatDuration(60 * Number(one))]) ?? [],
+  );
+
 export const HabitsSection = () => (
   <>
     <Card title={t("write.settings")}>
@@ -62,6 +77,9 @@ export const HabitsSection = () => (
       </div>
     </Card>
     <ReadingSettings />
+    <Card title={t("mail.section.calendar")}>
+      <ChoiceSelect<string> choice={usualReminder} label={t("settings.reminder")} texts={reminderTexts()} />
+    </Card>
     <Card title={t("settings.keyboard")}>
       <ChoiceCheckbox choice={shortcuts} label={t("mail.use_shortcuts")} />
     </Card>

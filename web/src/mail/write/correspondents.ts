@@ -1,12 +1,15 @@
 // Suggestions for a recipient: the people in the user's latest mail, contacts and their groups, and colleagues.
 import { api } from "../../core/api";
 import { myAddress } from "../../core/session";
+import { t } from "../../core/texts";
+import type { Suggestion } from "../../ui/suggestions";
 import { addressBooks, loadBooksOnce } from "../contacts/store";
-import { matchingAddresses, matchingGroups } from "../contacts/suggestions";
+import { type GroupOfRecipients, matchingAddresses, matchingGroups } from "../contacts/suggestions";
 import { Batch } from "../jmap/client";
 import type { EmailAddress, Role } from "../jmap/types";
 import { allAccounts, ownAccount } from "../store/accounts";
-import { distinct, isValidAddress, keyOf } from "./addresses";
+import { nameOf } from "../ui/people";
+import { distinct, formatAddress, isValidAddress, keyOf } from "./addresses";
 import { identities } from "./identities";
 import { matcherOf, searchableText } from "./matching";
 import { sentCount } from "./sent_count";
@@ -15,6 +18,7 @@ const EMAILS_PER_FOLDER = 300;
 const KEPT_MILLISECONDS = 300_000;
 const SUGGESTIONS_MAX = 6;
 const GROUPS_MAX = 2;
+const NAMED_MEMBERS_MAX = 3;
 /** Large address books hold up the other suggestions for no longer than this, and only once. */
 const CONTACTS_WAIT_MILLISECONDS = 1500;
 
@@ -110,6 +114,23 @@ export function suggestKnown(typed: string, chosen: EmailAddress[]): EmailAddres
 }
 
 export const suggestGroups = (typed: string) => matchingGroups(addressBooks.value.groups, typed).slice(0, GROUPS_MAX);
+
+function someOf(names: string[]): string {
+  const [some, count] = [names.slice(0, NAMED_MEMBERS_MAX).join(", "), names.length - NAMED_MEMBERS_MAX];
+  return count > 0 ? t("common.and_more", { some, count }) : some;
+}
+
+export const leftOutText = (names: string[]) => t("write.left_out", { names: someOf(names), count: names.length });
+
+export function rowOfGroup({ name, addresses, leftOut }: GroupOfRecipients): Suggestion {
+  // The last comma tells a group of one from the row of its member.
+  const value = `${addresses.map(formatAddress).join(", ")},`;
+  // A narrow row is cut off at its end, so who is missing comes first.
+  const detail = [leftOut.length > 0 && leftOutText(leftOut), someOf(addresses.map(nameOf))]
+    .filter(Boolean)
+    .join(" · ");
+  return { value, title: name, detail, icon: "people" };
+}
 
 /** Received mail comes last, because anybody can write to the user with a colleague's name. */
 export async function suggestRecipients(typed: string, chosen: EmailAddress[]): Promise<EmailAddress[]> {

@@ -1,6 +1,23 @@
 // Finds people by the beginnings of words.
 
-const folded = (text: string) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
+/** Unicode does not take these apart into a letter and an accent. */
+export const PLAIN_LETTERS: Record<string, string> = {
+  ø: "o",
+  ł: "l",
+  đ: "d",
+  ð: "d",
+  ı: "i",
+  ß: "ss",
+  æ: "ae",
+  œ: "oe",
+};
+
+/** In lower case, and without accents. */
+export const folded = (text: string) =>
+  text
+    .normalize("NFD")
+    .toLowerCase()
+    .replace(/[\p{M}øłđðıßæœ]/gu, (letter) => PLAIN_LETTERS[letter] ?? "");
 
 /** It costs more than matching, so a long list keeps it. */
 export const searchableText = (text: string) => folded(` ${text}`);

@@ -3,13 +3,12 @@ import type { ComponentChildren } from "preact";
 import { useCallback, useId, useRef, useState } from "preact/hooks";
 import { t } from "../../core/texts";
 import { type Suggestion, useSuggestions } from "../../ui/suggestions";
-import type { GroupOfRecipients } from "../contacts/suggestions";
 import type { EmailAddress } from "../jmap/types";
 import { MailIcon } from "../ui/icons";
 import { nameOf, withoutBidiControls } from "../ui/people";
 import { isComposing } from "../ui/shortcuts";
 import { distinct, formatAddress, isValidAddress, parseAddresses } from "./addresses";
-import { loadCorrespondents, suggestGroups, suggestKnown, suggestRecipients } from "./correspondents";
+import { loadCorrespondents, rowOfGroup, suggestGroups, suggestKnown, suggestRecipients } from "./correspondents";
 
 function Chip({ address, edit, remove }: { address: EmailAddress; edit: () => void; remove: () => void }) {
   const isValid = isValidAddress(address.email);
@@ -38,18 +37,6 @@ const rowOfPerson = (one: EmailAddress): Suggestion => ({
   title: nameOf(one),
   detail: one.name ? one.email : undefined,
 });
-
-const NAMED_MEMBERS_MAX = 3;
-
-function rowOfGroup({ name, addresses }: GroupOfRecipients): Suggestion {
-  const [some, count] = [
-    addresses.slice(0, NAMED_MEMBERS_MAX).map(nameOf).join(", "),
-    addresses.length - NAMED_MEMBERS_MAX,
-  ];
-  // The last comma tells a group of one from the row of its member.
-  const value = `${addresses.map(formatAddress).join(", ")},`;
-  return { value, title: name, detail: count > 0 ? t("common.and_more", { some, count }) : some, icon: "people" };
-}
 
 const isComplete = (text: string) => parseAddresses(text).some(({ email }) => isValidAddress(email));
 /** A separator, but none within a quoted name. */
