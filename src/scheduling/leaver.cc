@@ -9,6 +9,7 @@
 #include "scheduling/own_calendars.h"
 #include "scheduling/roster.h"
 #include "scheduling/sending.h"
+#include "vobject/itip/own_parts.h"
 
 namespace scheduling {
 namespace {
@@ -79,9 +80,17 @@ class Departure {
     }
     ASSIGN_OR_CO_RETURN(itip::Plan plan,
                         PlanHandOver(*meeting, successor_->address, roster_.ContextOf(leaver_.address)));
-    ASSIGN_OR_CO_RETURN(
-        collections::NewObject object,
-        MakeObject(at.object != nullptr ? at.object->name : base::RandomHex(16) + ".ics", *plan.calendar));
+    const itip::Meeting handed(*plan.calendar);
+    itip::Parts parts = handed.parts();
+    KeepOwnParts(copy, &parts);
+    // The successor has written these as a guest, and the next update would mail them to all others.
+    for (auto& [key, part] : parts) {
+      part.Remove("COMMENT");
+      part.Remove("CATEGORIES");
+    }
+    ASSIGN_OR_CO_RETURN(collections::NewObject object,
+                        MakeObject(at.object != nullptr ? at.object->name : base::RandomHex(16) + ".ics",
+                                   itip::Join(handed.frame(), std::move(parts))));
     collections::Transaction transaction{.edits = {{.index = at.calendar, .puts = {std::move(object)}}}};
     calendars.Guard(&transaction);
     CO_RETURN_IF_ERROR(co_await world_->collections->Commit(std::move(transaction)));

@@ -1,6 +1,7 @@
 #include "scheduling/reception.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "accounts/lifecycle/tombstone.h"
@@ -53,31 +54,34 @@ class Reception::Attempt {
     CO_RETURN_IF_ERROR(co_await Load());
     ASSIGN_OR_CO_RETURN(const Memory memory, co_await Memory::OfMeeting(world_->mail(), owner_.id, message_.uid,
                                                                         itip::AddressOf(message_.meeting.organizer())));
-    itip::Applied applied = Apply(message_, stored_, MakeContext(memory));
-    if (at_.object == nullptr && (applied.calendar || applied.floor)) {
+    applied_ = message_.meeting.parts().empty()
+                   ? itip::Applied::Of(at_.object != nullptr ? itip::Effect::kKnown : itip::Effect::kAbsent)
+                   : Apply(message_, stored_, MakeContext(memory));
+    if (at_.object == nullptr && (applied_.calendar || applied_.floor)) {
       ASSIGN_OR_CO_RETURN(const bool is_welcome, co_await CheckAuthor());
       if (!is_welcome) co_return Receipt{.note = "the sender is a stranger, so the recipient has to add it"};
     }
-    Receipt receipt{
-        .state = applied.state, .note = std::move(applied.note), .name = at_.object != nullptr ? at_.object->name : ""};
-    if (applied.state == State::kRefused) co_return Receipt{.note = std::move(receipt.note)};
-    receipt.answer = FindAnswer(stored_, message_, roster_.IsOf(owner_.address));
-    if (click_ != nullptr && click_->is_dry_run) co_return receipt;
-    if (applied.floor) {
-      std::vector changes{memory.Remember(*applied.floor)};
+    std::string name = at_.object != nullptr ? at_.object->name : "";
+    if (applied_.state == State::kRefused || Asks(Click::Action::kShow)) co_return MakeReceipt(stored_, name);
+    if (applied_.floor) {
+      std::vector changes{memory.Remember(*applied_.floor)};
       CO_RETURN_IF_ERROR(co_await world_->mail()->ChangeValues(owner_.id, std::move(changes)));
     }
-    if (is_room_ && applied.calendar && message_.method != "REPLY") MaskIfPrivate(&*applied.calendar);
-    CO_RETURN_IF_ERROR(Answer(&applied.calendar));
-    if (!applied.calendar) co_return receipt;
-    ASSIGN_OR_CO_RETURN(receipt.name, co_await Store(&*applied.calendar));
-    receipt.answer = FindAnswer(itip::Meeting(*std::move(applied.calendar)), message_, roster_.IsOf(owner_.address));
+    if (is_room_ && applied_.calendar && !IsFromAttendee()) MaskIfPrivate(&*applied_.calendar);
+    ASSIGN_OR_CO_RETURN(const bool is_from_room, co_await IsReplyOfRoom());
+    CO_RETURN_IF_ERROR(React(is_from_room));
+    if (!applied_.calendar) co_return MakeReceipt(stored_, name);
+    Receipt receipt = MakeReceipt(itip::Meeting(*applied_.calendar), name);
+    ASSIGN_OR_CO_RETURN(receipt.name, co_await Store(&*applied_.calendar));
     if (is_room_ && message_.method == "REQUEST")
       receipt.note += ", and the room has " + mail::LowerAscii(receipt.answer);
     co_return receipt;
   }
 
  private:
+  bool Asks(Click::Action action) const { return click_ != nullptr && click_->action == action; }
+  bool IsFromAttendee() const { return message_.method == "REPLY" || message_.method == "COUNTER"; }
+
   Task<Result<>> Load() {
     ASSIGN_OR_CO_RETURN(calendars_,
                         co_await OwnCalendars::Open(world_, owner_.id, click_ != nullptr ? click_->calendar : nullptr));
@@ -99,17 +103,57 @@ class Reception::Attempt {
 
   itip::IncomingContext MakeContext(const Memory& memory) const {
     const std::string account(roster_.OwnerOf(mail_->author_));
+    const std::optional<store::AccountId> author = roster_.IdOfOwner(mail_->author_);
     const std::optional<store::AccountId> organizer = roster_.IdOfOwner(itip::AddressOf(message_.meeting.organizer()));
     return {.owner = owner_.address,
             .is_own = roster_.IsOf(owner_.address),
             .reaches_owner = roster_.Reaches(owner_.address),
             .is_authors = std::bind_front(&Attempt::IsAuthors, this),
             .reaches_author = roster_.Reaches(account),
-            .outside_author = account.empty() ? mail_->author_ : "",
+            .author = author ? mail_->author_ + " " + accounts::KeyOf(*author) : mail_->author_,
+            .is_author_here = author.has_value(),
             .organizer_account = organizer ? accounts::KeyOf(*organizer) : "",
             .floor = is_room_ ? itip::FloorOfRoom(memory.floor(), message_.meeting, roster_.IsOf(owner_.address))
                               : memory.floor(),
-            .is_wanted = click_ != nullptr};
+            .consent = FindConsent(),
+            .is_room = is_room_};
+  }
+
+  itip::Consent FindConsent() const {
+    if (click_ == nullptr) return itip::Consent::kNone;
+    if (click_->names_author) return itip::Consent::kNamed;
+    return Asks(Click::Action::kApply) ? itip::Consent::kApply : itip::Consent::kClick;
+  }
+
+  // Returns the instances that the click is about. Without a mail, that is all that the calendar has.
+  std::set<itip::InstanceKey> FindKeys() const {
+    if (click_ != nullptr && !click_->answer.keys.empty()) return click_->answer.keys;
+    std::set<itip::InstanceKey> keys;
+    for (const auto& [key, part] : (message_.meeting.parts().empty() ? stored_ : message_.meeting).parts())
+      keys.insert(key);
+    return keys;
+  }
+
+  Receipt MakeReceipt(const itip::Meeting& meeting, const std::string& name) const {
+    Receipt receipt{.state = applied_.state,
+                    .code = applied_.code,
+                    .note = applied_.note,
+                    .doubt = applied_.doubt,
+                    .proposal = applied_.proposal,
+                    .name = name,
+                    .organizer = itip::AddressOf(meeting.organizer())};
+    if (!meeting.parts().empty())
+      receipt.answer = FindAnswer(meeting, *FindKeys().begin(), roster_.IsOf(owner_.address));
+    for (const itip::Outgoing& message : sending_.messages)
+      receipt.sent.push_back({std::string(message.calendar.Value("METHOD")), message.to});
+    return receipt;
+  }
+
+  Task<Result<bool>> IsReplyOfRoom() {
+    const std::optional<store::AccountId> author = roster_.IdOfOwner(mail_->author_);
+    if (message_.method != "REPLY" || !applied_.calendar || !author) co_return false;
+    ASSIGN_OR_CO_RETURN(const auto profile, co_await gateway::ReadRecord<accounts::Profile>(world_->mail(), *author));
+    co_return profile && profile->is_room;
   }
 
   // The next owner of an address gets the replies to its former owner, and so learns the UIDs of those meetings.
@@ -142,23 +186,63 @@ class Reception::Attempt {
     co_return true;
   }
 
-  // Adds the answer of a room or of a click to the calendar, which is nothing as long as there is no change.
-  Result<> Answer(std::optional<vobject::Component>* calendar) {
-    const bool is_request = message_.method == "REQUEST";
-    const bool books = is_room_ && calendar->has_value();
-    const bool answers = is_request && click_ != nullptr && !click_->answer.empty() && !is_room_;
-    if (!books && !answers) return {};
+  // Adds what follows from the message or the click, and its mail.
+  Result<> React(bool is_from_room) {
     const itip::ChangeContext context = roster_.ContextOf(owner_.address);
-    const itip::Meeting before = *calendar ? itip::Meeting(**calendar) : stored_;
-    if (before.parts().empty() || context.is_own(itip::AddressOf(before.organizer()))) return {};
-    // Even a CANCEL can cause a clash, because the instances that it takes out of a RANGE return to their old time.
-    if (!is_request && BookAsAnswered(before, calendars_->AsRoom(message_.uid, context.is_own))) return {};
-    *calendar = books ? Book(before, calendars_->AsRoom(message_.uid, context.is_own))
-                      : WithAnswer(before, message_, context.is_own, click_->answer);
-    ASSIGN_OR_RETURN(itip::Plan plan, PlanChange(before, itip::Meeting(**calendar), context));
-    if (plan.calendar) *calendar = std::move(plan.calendar);
-    sending_.messages = std::move(plan.messages);
+    const itip::Meeting meeting = applied_.calendar ? itip::Meeting(*applied_.calendar) : stored_;
+    if (Asks(Click::Action::kTakeProposal) || Asks(Click::Action::kRefuseProposal)) return Decide(meeting, context);
+    if (is_from_room) {
+      // The room's answer counts even if the notice is beyond the limits.
+      const itip::AddressTest is_room = roster_.IsOf(std::string(roster_.OwnerOf(mail_->author_)));
+      Follow(PlanRoomNotice(stored_, meeting, is_room, context).value_or(itip::Plan()));
+    } else if (is_room_) {
+      return AnswerAsRoom(meeting, context);
+    } else if (Asks(Click::Action::kAnswer)) {
+      itip::Answer answer = click_->answer;
+      answer.keys = FindKeys();
+      answer.attendee = owner_.address;
+      itip::Plan plan = PlanAnswer(meeting, answer, context);
+      if (answer.proposal && !plan.calendar) applied_ = itip::Applied::Of(itip::Effect::kNoProposal);
+      Follow(std::move(plan));
+    }
     return {};
+  }
+
+  Result<> AnswerAsRoom(const itip::Meeting& before, itip::ChangeContext context) {
+    if (!applied_.calendar || context.is_own(itip::AddressOf(before.organizer()))) return {};
+    const itip::Room room = calendars_->AsRoom(message_.uid, context.is_own);
+    // Even a CANCEL can cause a clash, because the instances that it takes out of a RANGE return to their old time.
+    if (message_.method != "REQUEST" && BookAsAnswered(before, room)) return {};
+    applied_.calendar = Book(before, room);
+    context.is_by_server = true;
+    ASSIGN_OR_RETURN(itip::Plan plan, PlanChange(before, itip::Meeting(*applied_.calendar), context));
+    Follow(std::move(plan));
+    return {};
+  }
+
+  // A click that is repeated sends nothing again. A room's own meeting does not move, because it might clash.
+  Result<> Decide(const itip::Meeting& meeting, const itip::ChangeContext& context) {
+    using ProposalState = itip::Proposal::State;
+    const bool takes = Asks(Click::Action::kTakeProposal);
+    const ProposalState wanted = takes ? ProposalState::kTaken : ProposalState::kRefused;
+    std::optional<itip::Proposal> proposal = applied_.proposal;
+    if (proposal && proposal->state == wanted) return {};
+    if (!proposal || proposal->state != ProposalState::kOpen || (takes && (proposal->is_for_series || is_room_))) {
+      applied_ = itip::Applied::Of(itip::Effect::kNoProposal);
+    } else {
+      ASSIGN_OR_RETURN(itip::Plan plan, takes ? PlanTaking(meeting, *proposal, context)
+                                              : PlanRefusal(meeting, *proposal, click_->answer.comment, context));
+      applied_ = itip::Applied::Of(takes ? itip::Effect::kProposalTaken : itip::Effect::kProposalRefused);
+      Follow(std::move(plan));
+      proposal->state = wanted;
+    }
+    applied_.proposal = std::move(proposal);
+    return {};
+  }
+
+  void Follow(itip::Plan plan) {
+    if (plan.calendar) applied_.calendar = std::move(plan.calendar);
+    sending_.messages = std::move(plan.messages);
   }
 
   // Returns the name of the object.
@@ -172,7 +256,7 @@ class Reception::Attempt {
     if (at_.object == nullptr && !is_usable) name = NameOfMailedObject(base::RandomHex(16));
     ASSIGN_OR_CO_RETURN(collections::NewObject object, MakeObject(name, *calendar));
     // RFC 6638 §3.2.10: a reply must not make the organizer's next write fail.
-    if (message_.method == "REPLY") object.schedule_tag = at_.object->schedule_tag;
+    if (IsFromAttendee() && !Asks(Click::Action::kTakeProposal)) object.schedule_tag = at_.object->schedule_tag;
     transaction_.edits.push_back({.index = std::move(index), .puts = {std::move(object)}});
     if (at_.object == nullptr || is_room_) calendars_->Guard(&transaction_);
     if (click_ != nullptr) {
@@ -194,6 +278,7 @@ class Reception::Attempt {
   Located at_;
   itip::Meeting stored_;
   bool is_room_ = false;
+  itip::Applied applied_;
   collections::Transaction transaction_;
   Sending sending_;
 };
@@ -208,6 +293,10 @@ Result<Reception> Reception::Read(const World* world, std::string_view message) 
   reception.author_ = filter::AuthorIn(header);
   reception.mail_id_ = mail::MailIdOf(header);
   return reception;
+}
+
+Reception Reception::WithoutMail(const World* world, std::string uid) {
+  return {world, {.method = {}, .uid = std::move(uid), .meeting = itip::Meeting()}};
 }
 
 Task<Result<Receipt>> Reception::Deliver(Provenance provenance, std::string account) {

@@ -20,22 +20,38 @@ struct Provenance {
   bool is_author_known = false;   // The recipients have written to the author, or have allowlisted the address.
 };
 
-// A user's request to apply an invitation. It takes the place of authentication, but only the organizer's address can
-// still change a meeting, and only an attendee's address can answer.
+// A user's request about an invitation. It takes the place of authentication, but somebody other than the organizer or
+// the attendee gets a say only if it names them.
 struct Click {
+  enum class Action { kShow, kApply, kAnswer, kTakeProposal, kRefuseProposal };
+
   // It gets a new meeting. If another calendar of its account has the meeting, the call fails with kExists.
   collections::IndexPtr calendar;
-  bool is_dry_run = false;
-  std::string answer{};  // A PARTSTAT to answer a REQUEST with, or empty.
+  Action action = Action::kShow;
+  bool names_author = false;
+  // Without keys it is for what the message is about. A refusal takes only its comment.
+  vobject::itip::Answer answer{};
   std::string client_ip{};
   std::string user{};  // The address.
 };
 
 struct Receipt {
+  struct Sent {
+    std::string method;
+    std::vector<std::string> to;
+  };
+
+  // These five are as in Applied. A mail that is refused before it meets the calendar has no code.
   vobject::itip::Applied::State state = vobject::itip::Applied::State::kRefused;
-  std::string note{};    // As in Applied.
-  std::string name{};    // Of the object. Empty: the calendar has none.
-  std::string answer{};  // The owner's PARTSTAT. Empty: there is none.
+  std::string_view code{};
+  std::string note{};
+  vobject::itip::Doubt doubt = vobject::itip::Doubt::kNone;
+  std::optional<vobject::itip::Proposal> proposal{};
+  // These three describe the object after the call, and are empty if there is none.
+  std::string name{};
+  std::string organizer{};
+  std::string answer{};  // The owner's PARTSTAT.
+  std::vector<Sent> sent{};
 };
 
 // One object serves all recipients of a mail, also at the same time. Each call can be repeated.
@@ -45,7 +61,10 @@ class Reception {
  public:
   // Reads the start of a message. Errors: kNotFound (it has no calendar part), and those of ReadIncoming().
   static base::Result<Reception> Read(const World* world, std::string_view message);
+  // For a click on a stored meeting. The message has that UID, and no method and no parts.
+  static Reception WithoutMail(const World* world, std::string uid);
 
+  const std::string& author() const { return author_; }
   const std::string& text() const { return text_; }
   const vobject::itip::Incoming& message() const { return message_; }
 

@@ -88,13 +88,6 @@ std::expected<const Component*, Refusal> CheckComponents(const Component& calend
   return main;
 }
 
-// RFC 5545 §3.8.1.3: an unknown class counts as private.
-bool HasPrivateClass(const Component& component) {
-  return std::ranges::any_of(component.FindAll("CLASS"), [](const Property* each) {
-    return !each->value.empty() && !mail::EqualsIgnoreCase(each->value, "PUBLIC");
-  });
-}
-
 // Other parameters could hold any text.
 Component CopyTimes(const Component& source) {
   Component copy{.name = source.name};
@@ -158,6 +151,13 @@ std::expected<Object, Refusal> ReadCard(std::string_view bytes) {
 
 bool IsEventOrTask(const Component& component) {
   return component.name == "VEVENT" || component.name == "VTODO";
+}
+
+// RFC 5545 §3.8.1.3: an unknown class counts as private.
+bool HasPrivateClass(const Component& component) {
+  return std::ranges::any_of(component.FindAll("CLASS"), [](const Property* each) {
+    return !each->value.empty() && !mail::EqualsIgnoreCase(each->value, "PUBLIC");
+  });
 }
 
 std::string WriteOutline(const Component& calendar) {

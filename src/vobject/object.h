@@ -52,6 +52,8 @@ std::expected<Object, Refusal> ReadCard(std::string_view bytes);
 
 // Says whether a child of a VCALENDAR is a VEVENT or a VTODO.
 bool IsEventOrTask(const Component& component);
+// Says whether an event or a task has a CLASS other than PUBLIC.
+bool HasPrivateClass(const Component& component);
 
 // Returns the calendar as iCalendar text with only what its Schedule needs, which is about 100 bytes for a plain event.
 // It grows with the exceptions of a series. ReadOutline() gives the same Schedule as the whole object.

@@ -143,19 +143,8 @@ base::Result<> Schedule::Series::ReadDates(const Property& list, const Zones& zo
   return {};
 }
 
-// Gives a RECURRENCE-ID, RDATE or EXDATE the type and zone of DTSTART. Outlook names an instance of an all-day series
-// by its local midnight, and others exclude an instance of a timed series by its date.
 DateTime Schedule::Series::Align(const DateTime& time) const {
-  if (!master_.has_value()) return time;
-  DateTime aligned = master_->start;
-  if (aligned.is_date || time.is_date) {
-    aligned.local += chrono::floor<chrono::days>(time.local) - chrono::floor<chrono::days>(aligned.local);
-  } else if (aligned.zone.has_value() && time.zone.has_value() && aligned.zone->ToUtc(time.local) != time.ToUtc()) {
-    aligned.local = aligned.zone->ToLocal(time.ToUtc());
-  } else {
-    aligned.local = time.local;
-  }
-  return aligned;
+  return master_.has_value() ? AlignWithStart(time, master_->start) : time;
 }
 
 std::vector<Schedule::Series::Stretch> Schedule::Series::Stretches() const {
@@ -314,6 +303,20 @@ base::Result<std::vector<Instance>> Schedule::Instances(Query* query) const {
 
 std::optional<Instance> Schedule::Find(const DateTime& recurrence_id) const {
   return series_ == nullptr ? std::nullopt : series_->Find(recurrence_id);
+}
+
+// Outlook names an instance of an all-day series by its local midnight, and others exclude an instance of a timed
+// series by its date.
+DateTime AlignWithStart(const DateTime& time, const DateTime& start) {
+  DateTime aligned = start;
+  if (aligned.is_date || time.is_date) {
+    aligned.local += chrono::floor<chrono::days>(time.local) - chrono::floor<chrono::days>(aligned.local);
+  } else if (aligned.zone.has_value() && time.zone.has_value() && aligned.zone->ToUtc(time.local) != time.ToUtc()) {
+    aligned.local = aligned.zone->ToLocal(time.ToUtc());
+  } else {
+    aligned.local = time.local;
+  }
+  return aligned;
 }
 
 }  // namespace vobject

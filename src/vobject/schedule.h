@@ -74,4 +74,7 @@ class Schedule {
   std::shared_ptr<const Series> series_;  // Shared by the copies. Null if there are no instances.
 };
 
+// Gives a RECURRENCE-ID, RDATE or EXDATE the type and zone of its series' DTSTART.
+DateTime AlignWithStart(const DateTime& time, const DateTime& start);
+
 }  // namespace vobject

@@ -2,20 +2,64 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <string>
 #include <utility>
 
+#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "mail/ascii.h"
+#include "mail/text/charset.h"
 #include "net/http/target.h"
 #include "scheduling/reception.h"
 
 namespace dav {
 namespace {
 
+namespace itip = vobject::itip;
 using async::Task;
+using ClickAction = scheduling::Click::Action;
+
+struct ClickRow {
+  std::string_view name;
+  ClickAction action;
+};
+
+constexpr ClickRow kClicks[] = {
+    {"show", ClickAction::kShow},
+    {"apply", ClickAction::kApply},
+    {"accepted", ClickAction::kAnswer},
+    {"tentative", ClickAction::kAnswer},
+    {"declined", ClickAction::kAnswer},
+    {"take", ClickAction::kTakeProposal},
+    {"refuse", ClickAction::kRefuseProposal},
+};
+
+using ClickQuery = std::map<std::string, std::string, std::less<>>;
+
+Outcome<scheduling::Click> ReadClick(ClickQuery query) {
+  const auto* const row = std::ranges::find(kClicks, query["invitation"], &ClickRow::name);
+  if (row == std::end(kClicks))
+    return Failure{400, "The action must be show, apply, accepted, tentative, declined, take or refuse."};
+  scheduling::Click click{.calendar = nullptr, .action = row->action, .names_author = query.contains("sender")};
+  if (row->action == ClickAction::kAnswer) click.answer.partstat = mail::UpperAscii(row->name);
+  click.answer.comment = query["comment"];
+  if (!mail::IsValidUtf8(click.answer.comment)) return Failure{400, "The comment must be UTF-8."};
+  if (query.contains("instance")) {
+    const std::optional<itip::Slot> instance = itip::ParseSlot(query["instance"], query["instance"]);
+    if (!instance) return Failure{400, "The instance must be a date, or a time in UTC."};
+    click.answer.keys = {instance->start};
+  }
+  if (query.contains("start") || query.contains("end")) {
+    click.answer.proposal = itip::ParseSlot(query["start"], query["end"]);
+    if (row->action != ClickAction::kAnswer || !click.answer.proposal ||
+        click.answer.proposal->start == click.answer.proposal->end)
+      return Failure{400, "A proposal needs an answer, a start and a later end, both dates or both times in UTC."};
+  }
+  return click;
+}
 
 // Makes the calendar that has the meeting the target, because an event stays where it is.
 Task<Outcome<>> FollowMeeting(Call* call, std::string uid) {
@@ -36,50 +80,78 @@ Task<Outcome<>> FollowMeeting(Call* call, std::string uid) {
   co_return Outcome<>();
 }
 
+boost::json::value TextUnlessEmpty(std::string_view text) {
+  return text.empty() ? boost::json::value() : boost::json::value(text);
+}
+
+boost::json::value DescribeProposal(const itip::Proposal& proposal) {
+  constexpr std::array<std::string_view, 4> kStates{"open", "taken", "refused", "outdated"};
+  const itip::Slot& slot = proposal.slot;
+  return boost::json::object{{"state", kStates.at(std::to_underlying(proposal.state))},
+                             {"attendee", proposal.attendee},
+                             {"answer", proposal.answer},
+                             {"start", slot.Format(slot.start)},
+                             {"end", slot.Format(slot.end)},
+                             {"instance", TextUnlessEmpty(proposal.key ? vobject::FormatUtc(*proposal.key) : "")},
+                             {"is_for_series", proposal.is_for_series},
+                             {"comment", TextUnlessEmpty(proposal.comment)}};
+}
+
 net::http::Response DescribeReceipt(const scheduling::Reception& reception, const scheduling::Receipt& receipt,
                                     Path path, bool is_dry_run) {
-  using State = vobject::itip::Applied::State;
-  const auto text_or_null = [](bool has_text, const std::string& text) {
-    return has_text ? boost::json::value(text) : boost::json::value();
-  };
+  using State = itip::Applied::State;
+  constexpr std::array<std::string_view, 5> kDoubts{"", "other_sender", "new_organizer", "no_organizer", "uninvited"};
   path.object = receipt.name;
   const bool is_pending = receipt.state == State::kChanged && is_dry_run;
-  const boost::json::object answer{{"method", reception.message().method},
-                                   {"uid", reception.message().uid},
-                                   {"state", receipt.state == State::kRefused ? "refused"
-                                             : is_pending                     ? "pending"
-                                                                              : "current"},
-                                   {"reason", receipt.note},
-                                   {"href", text_or_null(!receipt.name.empty(), HrefOf(path))},
-                                   {"answer", text_or_null(!receipt.answer.empty(), receipt.answer)},
-                                   {"calendar", reception.text()}};
+  const bool is_refused = receipt.state == State::kRefused;
+  boost::json::array sent;
+  for (const scheduling::Receipt::Sent& one : receipt.sent)
+    sent.push_back(
+        boost::json::object{{"method", one.method}, {"to", boost::json::array(one.to.begin(), one.to.end())}});
+  const boost::json::object answer{
+      {"method", TextUnlessEmpty(reception.message().method)},
+      {"uid", reception.message().uid},
+      {"sender", TextUnlessEmpty(reception.author())},
+      {"state", is_refused   ? "refused"
+                : is_pending ? "pending"
+                             : "current"},
+      {"effect", receipt.code},
+      {"reason", receipt.note},
+      {"doubt", TextUnlessEmpty(is_pending || is_refused ? kDoubts.at(std::to_underlying(receipt.doubt)) : "")},
+      {"href", TextUnlessEmpty(receipt.name.empty() ? "" : HrefOf(path))},
+      {"organizer", TextUnlessEmpty(receipt.organizer)},
+      {"answer", TextUnlessEmpty(receipt.answer)},
+      {"proposal", receipt.proposal ? DescribeProposal(*receipt.proposal) : boost::json::value()},
+      {"sent", std::move(sent)},
+      {"calendar", TextUnlessEmpty(reception.text())}};
   return {.headers = {{"Content-Type", "application/json"}}, .body = boost::json::serialize(answer)};
 }
 
 }  // namespace
 
 Task<Reply> PostInvitation(Call* call) {
-  constexpr std::array<std::string_view, 3> kAnswers{"accepted", "tentative", "declined"};
-  const std::string action = net::http::ParseQuery(call->request.target, 1).front().second;
-  const bool answers = std::ranges::count(kAnswers, action) > 0;
-  if (!answers && action != "show" && action != "apply")
-    co_return Failure{400, "The action must be show, apply, accepted, tentative or declined."};
-  base::Result<scheduling::Reception> reception =
-      scheduling::Reception::Read(call->services->world, call->request.body);
+  constexpr std::size_t kParametersMax = 16;
+  const net::http::Parameters parameters = net::http::ParseQuery(call->request.target, kParametersMax);
+  const ClickQuery query(parameters.begin(), parameters.end());
+  ASSIGN_OR_CO_RETURN(scheduling::Click click, ReadClick(query));
+  const scheduling::World* const world = call->services->world;
+  base::Result<scheduling::Reception> reception = query.contains("uid")
+                                                      ? scheduling::Reception::WithoutMail(world, query.at("uid"))
+                                                      : scheduling::Reception::Read(world, call->request.body);
   if (!reception) co_return Failure{422, reception.error().message()};
-  const vobject::itip::Incoming& message = reception->message();
+  if (click.names_author && (reception->author().empty() || query.at("sender") != reception->author()))
+    co_return Failure{400, "The message is not from that sender."};
+  const itip::Incoming& message = reception->message();
   CO_RETURN_IF_ERROR(co_await FollowMeeting(call, message.uid));
   // A message that is no valid object, as most replies are, cannot make an event private.
-  const auto next =
-      vobject::ReadCalendarObject(Write(vobject::itip::Join(vobject::NewCalendar(), message.meeting.parts())));
+  const auto next = vobject::ReadCalendarObject(Write(itip::Join(vobject::NewCalendar(), message.meeting.parts())));
   CO_RETURN_IF_ERROR(call->target.view->CheckWrite(call->target.object.get(), next ? &next->summary : nullptr));
-  scheduling::Click click{.calendar = call->target.index,
-                          .is_dry_run = action == "show",
-                          .answer = answers ? mail::UpperAscii(action) : "",
-                          .client_ip = call->request.peer.ip,
-                          .user = call->user().address};
+  click.calendar = call->target.index;
+  click.client_ip = call->request.peer.ip;
+  click.user = call->user().address;
+  const bool is_dry_run = click.action == ClickAction::kShow;
   ASSIGN_OR_CO_RETURN(const scheduling::Receipt receipt, co_await reception->Take(std::move(click)));
-  co_return DescribeReceipt(*reception, receipt, call->target.path, action == "show");
+  co_return DescribeReceipt(*reception, receipt, call->target.path, is_dry_run);
 }
 
 }  // namespace dav

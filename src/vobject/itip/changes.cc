@@ -1,6 +1,8 @@
 #include "vobject/itip/changes.h"
 
 #include <algorithm>
+#include <array>
+#include <iterator>
 #include <set>
 #include <utility>
 
@@ -102,11 +104,72 @@ Result<Plan> PlanHandOver(const Meeting& meeting, const std::string& successor, 
   return plan;
 }
 
+Result<Plan> PlanRoomNotice(const Meeting& before, const Meeting& after, const AddressTest& is_room,
+                            const ChangeContext& context) {
+  const auto has_declined = [&is_room](const Component* part) {
+    const Property* const room = part == nullptr ? nullptr : FindAttendee(*part, is_room);
+    return room != nullptr && AnswerOf(*room) == kDeclined;
+  };
+  Parts parts = after.parts();
+  for (auto& [key, part] : parts) {
+    if (has_declined(before.At(key)) == has_declined(&part)) continue;
+    for (Property* const attendee : part.FindAll("ATTENDEE")) {
+      if (is_room(AddressOf(attendee))) {
+        attendee->SetParameter("CUTYPE", "ROOM");
+      } else if (IsGuest(AddressOf(attendee), *attendee, context)) {
+        attendee->SetParameter("SCHEDULE-FORCE-SEND", "REQUEST");
+      }
+    }
+  }
+  return parts == after.parts() ? Plan() : PlanChange(after, Meeting(Join(after.frame(), std::move(parts))), context);
+}
+
+Result<Plan> PlanTaking(const Meeting& stored, const Proposal& proposal, const ChangeContext& context) {
+  Parts parts = stored.parts();
+  stored.MoveTo(proposal.slot, &parts.emplace(proposal.key, *stored.At(proposal.key)).first->second);
+  Component moved = Join(stored.frame(), std::move(parts));
+  ASSIGN_OR_RETURN(Plan plan, PlanChange(stored, Meeting(moved), context));
+  if (!plan.calendar) plan.calendar = std::move(moved);
+  return plan;
+}
+
+// RFC 5546 §3.2.8
+Plan PlanRefusal(const Meeting& stored, const Proposal& proposal, std::string_view comment,
+                 const ChangeContext& context) {
+  const auto is_proposer = [&proposal](std::string_view address) { return address == proposal.attendee; };
+  const Time stamp = NextStamp(stored, context);
+  Parts parts = stored.parts();
+  Component& part = parts.emplace(proposal.key, *stored.At(proposal.key)).first->second;
+  FindAttendee(&part, is_proposer)->SetParameter(kRefusedParameter, FormatUtc(proposal.stamp));
+  Component refusal = MakeShortPart(part, is_proposer);
+  if (!comment.empty()) refusal.Add("COMMENT", EscapeText(comment));
+  return {.is_scheduled = true,
+          .calendar = Join(stored.frame(), std::move(parts)),
+          .messages = {{.from = AddressOf(stored.organizer()),
+                        .to = {proposal.attendee},
+                        .calendar = MakeMessage("DECLINECOUNTER", stored, {{proposal.key, refusal}}, stamp)}}};
+}
+
+bool IsGuest(std::string_view address, const Property& attendee, const ChangeContext& context) {
+  return !address.empty() && IsScheduledByServer(attendee) && !context.is_own(address);
+}
+
 Time NextStamp(const Meeting& before, const ChangeContext& context) {
   Time stamp = std::max(context.now, context.floor.value_or(Version()).stamp);
   for (const auto& [key, part] : before.parts())
     stamp = std::max(stamp, StampOf(part.Find("ORGANIZER"), kSentParameter) + std::chrono::seconds(1));
   return stamp;
+}
+
+Component MakeShortPart(const Component& part, const AddressTest& is_attendee) {
+  constexpr std::array<std::string_view, 10> kRepeated{"UID",       "RECURRENCE-ID",   "SEQUENCE", "DTSTART",
+                                                       "DTEND",     "DURATION",        "DUE",      "SUMMARY",
+                                                       "COMPLETED", "PERCENT-COMPLETE"};
+  Component brief{.name = part.name, .properties = {}, .components = {}};
+  std::ranges::copy_if(part.properties, std::back_inserter(brief.properties),
+                       [&](const Property& one) { return std::ranges::count(kRepeated, one.name) > 0; });
+  brief.Set(*FindAttendee(part, is_attendee)).RemoveParameter("RSVP");
+  return brief;
 }
 
 Component MakeMessage(std::string_view method, const Meeting& meeting, Parts parts, Time stamp) {

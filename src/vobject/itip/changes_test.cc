@@ -41,9 +41,12 @@ TEST(OrganizerChange, OfTheSeriesSendsWhatEachAttendeeNeeds) {
           {"only an alarm and a SEQUENCE", both,
            Weekly("ann bob cat", "SUMMARY:Plan|SEQUENCE:4|BEGIN:VALARM|TRIGGER:-PT5M|END:VALARM"), ""},
           {"written differently", both,
-           PartText("DTSTART;TZID=Europe/Berlin:20270301T100000|DURATION:PT1H|RRULE:INTERVAL=1;FREQ=WEEKLY", "cat bob",
+           PartText("DTSTART;TZID=Africa/Lagos:20270301T100000|DURATION:PT1H|RRULE:INTERVAL=1;FREQ=WEEKLY", "cat bob",
                     "SUMMARY:Plan|CLASS:PUBLIC"),
            ""},
+          {"in a zone that moves the later dates", both,
+           PartText("DTSTART;TZID=Europe/Berlin:20270301T100000|DURATION:PT1H|RRULE:FREQ=WEEKLY", "bob cat"),
+           "REQUEST bob,cat series#1"},
           {"renamed", both, Weekly("bob cat", "SUMMARY:Other"), "REQUEST bob,cat series#0"},
           {"moved", both, PartText(later, "bob cat"), "REQUEST bob,cat series#1"},
           {"ended", both, PartText(std::string(kWeekly) + ";COUNT=3", "bob cat"), "REQUEST bob,cat series#1"},
@@ -119,6 +122,39 @@ TEST(AttendeeChange, SendsOnlyNewAnswersAndCannotMoveTheMeeting) {
            "denied"},
           {"left out", asked, Weekly("cat"), "denied"},
       });
+}
+
+TEST(Rewriting, IsNoChangeForTheOrganizerOrAGuest) {
+  const std::string start = "DTSTART;TZID=Europe/Berlin:20270301T100000|DURATION:PT1H|";
+  const std::string rule = "RRULE:FREQ=WEEKLY;COUNT=9|";
+  const std::string excluded = "EXDATE;TZID=Europe/Berlin:20270308T100000";
+  const std::string texts = "SUMMARY:Plan|DESCRIPTION:One\\ntwo";
+  const auto series = [&texts](const std::string& times, std::string_view more = "") {
+    return PartText(times, "bob cat", texts + std::string(more));
+  };
+  const std::string usual = start + rule + excluded;
+  const std::pair<std::string, std::string> rows[] = {
+      {"Thunderbird's notes", series(usual, "|X-MOZ-GENERATION:3|DTSTAMP:20270401T000000Z|SEQUENCE:5")},
+      {"defaults", series(usual, "|CLASS:public|STATUS:CONFIRMED|TRANSP:OPAQUE|LOCATION:")},
+      {"order and line ends",
+       PartText(excluded + "|" + rule + start + "URL:", "cat bob", "DESCRIPTION:One \\Ntwo\\n|SUMMARY:Plan")},
+      {"Outlook's zone and rule",
+       series("DTSTART;TZID=W. Europe Standard Time:20270301T100000|DTEND:20270301T100000Z|"
+              "RRULE:FREQ=WEEKLY;BYDAY=MO;WKST=SU;UNTIL=20270426T215959Z|EXDATE:20270308T090000Z")},
+      {"a date for an EXDATE", series(start + rule + "EXDATE;VALUE=DATE:20270308")},
+      {"DTSTART as an RDATE", series(usual + "|RDATE:20270301T090000Z")},
+      {"a cancelled override for an EXDATE",
+       series(start + rule + "URL:") + PartText(kSecond, "bob cat", "STATUS:CANCELLED")},
+  };
+  for (const auto& [label, text] : rows) {
+    for (const char* const name : {"ann", "bob"}) {
+      Person person(name);
+      person.Put(series(usual));
+      EXPECT_EQ(person.Put(text), "") << name << ": " << label;
+      EXPECT_EQ(person.March(), "0301T09 0315T09 0322T09") << name << ": " << label;
+      EXPECT_EQ(VersionOf(*person.stored().series()).sequence, 0) << name << ": " << label;
+    }
+  }
 }
 
 TEST(AttendeeChange, DeletesSilentlyWithScheduleReplyF) {

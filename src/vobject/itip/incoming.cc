@@ -1,10 +1,11 @@
 #include "vobject/itip/incoming.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
+#include "base/check.h"
 #include "mail/ascii.h"
+#include "vobject/itip/own_parts.h"
 #include "vobject/object.h"
 
 namespace vobject::itip {
@@ -12,23 +13,49 @@ namespace {
 
 using State = Applied::State;
 
-Applied Refuse(std::string why) {
-  return {.state = State::kRefused, .note = std::move(why)};
-}
+struct EffectRow {
+  Effect effect;
+  State state;
+  std::string_view code;
+  std::string_view note;
+};
 
-Applied Outdated() {
-  return {.state = State::kCurrent, .note = "the calendar has this version or a newer one"};
-}
+constexpr EffectRow kEffects[] = {
+    {Effect::kAdded, State::kChanged, "added", "added"},
+    {Effect::kUpdated, State::kChanged, "updated", "updated"},
+    {Effect::kCancelled, State::kChanged, "cancelled", "cancelled"},
+    {Effect::kAnswered, State::kChanged, "answered", "answered"},
+    {Effect::kProposed, State::kChanged, "proposed", "proposed another time, and answered"},
+    {Effect::kProposalTaken, State::kChanged, "proposal_taken", "moved to the proposed time"},
+    {Effect::kProposalRefused, State::kChanged, "proposal_refused", "refused the proposed time"},
+    {Effect::kKnown, State::kCurrent, "known", "the calendar has this version or a newer one"},
+    {Effect::kOutdated, State::kCurrent, "outdated", "the calendar has this version or a newer one"},
+    {Effect::kOldAnswer, State::kCurrent, "outdated", "it answers an older version of the meeting"},
+    {Effect::kAbsent, State::kCurrent, "absent", "the calendar does not have the meeting"},
+    {Effect::kOwnMeeting, State::kCurrent, "own_meeting", "the recipient is the organizer"},
+    {Effect::kTimeStays, State::kCurrent, "proposal_refused", "the organizer has refused the proposed time"},
+    {Effect::kNotOrganizer, State::kRefused, "not_organizer", "the sender is not the organizer"},
+    {Effect::kNoOrganizer, State::kRefused, "not_organizer", "an event without an organizer has its UID"},
+    {Effect::kCrossesSite, State::kRefused, "not_organizer",
+     "it moves the meeting between an account here and an outside organizer"},
+    {Effect::kNotAttendee, State::kRefused, "not_attendee", "the sender is not the attendee who answers"},
+    {Effect::kUninvited, State::kRefused, "not_attendee", "the sender is not an attendee"},
+    {Effect::kNotInvited, State::kRefused, "not_invited", "the recipient is not an attendee"},
+    {Effect::kDeleted, State::kRefused, "deleted", "the meeting has been deleted or cancelled"},
+    {Effect::kStillInvited, State::kRefused, "still_invited", "the recipient is still invited by name"},
+    {Effect::kNotOwnMeeting, State::kRefused, "no_meeting", "the recipient organizes no such meeting"},
+    {Effect::kNoInstance, State::kRefused, "no_meeting", "the meeting has no such instance"},
+    {Effect::kUnknownAnswer, State::kRefused, "unsupported", "the answer is unknown"},
+    {Effect::kAnonymous, State::kRefused, "unsupported", "it names no organizer"},
+    {Effect::kUnknownMethod, State::kRefused, "unsupported", "its method is not supported"},
+    {Effect::kTooLarge, State::kRefused, "unsupported", "it is about too many instances"},
+    {Effect::kNoProposal, State::kRefused, "no_proposal", "no such time can be proposed, taken or refused"},
+};
 
-// The stored zones stay, because parts that the message leaves alone may need them.
-Component FrameFor(const Meeting& message, const Meeting& stored) {
-  Component frame = stored.parts().empty() ? NewCalendar() : stored.frame();
-  std::set<std::string_view> known;
-  for (const Component& zone : stored.frame().components) known.insert(zone.Value("TZID"));
-  for (const Component& zone : message.frame().components) {
-    if (zone.name == "VTIMEZONE" && known.insert(zone.Value("TZID")).second) frame.components.push_back(zone);
-  }
-  return frame;
+Applied NothingNew(const Meeting& sent, const Meeting& stored) {
+  const auto& [key, part] = *sent.parts().begin();
+  const Component* const old = stored.At(key);
+  return Applied::Of(old != nullptr && VersionOf(part) >= VersionOf(*old) ? Effect::kKnown : Effect::kOutdated);
 }
 
 // An override has a SEQUENCE of its own, which begins again when it is removed and made anew. Posthorn's messages have
@@ -40,9 +67,64 @@ bool IsNews(const Incoming& message, InstanceKey key, const Meeting& stored) {
   // An instance that the series excludes stays away, but somebody who has left the series can be invited to any.
   if (old == nullptr) return series == nullptr || (IsCancelled(*series) && version.stamp > VersionOf(*series).stamp);
   const bool is_later = version.stamp > VersionOf(*old).stamp;
+  // Another organizer may count anew, and an imported event has the DTSTAMP of its export.
+  const std::string organizer = AddressOf(stored.organizer());
+  if (is_later && organizer != AddressOf(message.meeting.organizer())) return true;
+  if (organizer.empty() && version.sequence >= VersionOf(*old).sequence) return true;
   if (key == kSeries) return version > VersionOf(*old);
   if (message.is_from_posthorn || (series != nullptr && IsCancelled(*series))) return is_later;
   return stored.parts().contains(key) ? version > VersionOf(*old) : is_later || version >= VersionOf(*old);
+}
+
+// ---- Who speaks for the organizer ----
+
+bool IsGoogleCalendar(std::string_view address) {
+  return address.ends_with(".calendar.google.com");
+}
+
+bool NamesAuthor(const Property* user, std::string_view parameter, const IncomingContext& context) {
+  return user != nullptr && !context.author.empty() && user->ParameterValue(parameter) == context.author;
+}
+
+Doubt FindDoubt(const Meeting& sent, const Meeting& stored, const IncomingContext& context) {
+  const std::string named = AddressOf(sent.organizer());
+  const std::string organizer = stored.parts().empty() ? named : AddressOf(stored.organizer());
+  if (organizer.empty()) return Doubt::kNoOrganizer;
+  if (context.is_authors(organizer)) return Doubt::kNone;
+  // A service sends for all its users, and any of them could name themself as the organizer.
+  const bool may_name = named == organizer || context.is_authors(named) || IsGoogleCalendar(named);
+  if (may_name && NamesAuthor(stored.organizer(), kAuthorParameter, context)) return Doubt::kNone;
+  return named == organizer ? Doubt::kOtherSender : Doubt::kNewOrganizer;
+}
+
+// Returns the ORGANIZER to store for a message that is applied. The organizer may have named a successor. Google does
+// so when an event moves to another calendar, and goes on sending from the person's address.
+Property NextOrganizer(const Meeting& sent, const Meeting& stored, const IncomingContext& context) {
+  Property organizer = *sent.organizer();
+  const std::string address = AddressOf(&organizer);
+  CopyParameter(kSentParameter, stored.organizer(), &organizer);
+  CopyParameter("SCHEDULE-AGENT", stored.organizer(), &organizer);
+  for (const std::string_view name : {kAuthorParameter, kIntroducerParameter})
+    CopyParameter(name, address == AddressOf(stored.organizer()) ? stored.organizer() : nullptr, &organizer);
+  if (!context.organizer_account.empty()) organizer.SetParameter(kAccountParameter, context.organizer_account);
+  if (context.author.empty() || context.is_authors(address)) return organizer;
+  // Somebody who has merely forwarded an invitation gets no say in it unasked, and least of all in a colleague's.
+  const bool writes_for = !stored.parts().empty() || IsGoogleCalendar(address) ||
+                          mail::EqualsIgnoreCase(organizer.ParameterValue("SENT-BY"), "mailto:" + context.author);
+  const bool is_outside = !context.is_author_here && context.organizer_account.empty();
+  if (context.consent == Consent::kNamed || (is_outside && writes_for)) {
+    organizer.SetParameter(kAuthorParameter, context.author);
+  } else if (stored.parts().empty()) {
+    organizer.SetParameter(kIntroducerParameter, context.author);
+  }
+  return organizer;
+}
+
+void SetOrganizer(Property organizer, Parts* parts) {
+  for (auto& [key, part] : *parts) {
+    CopyParameter(kReceivedParameter, part.Find("ORGANIZER"), &organizer);
+    part.Set(organizer);
+  }
 }
 
 // ---- REQUEST ----
@@ -53,30 +135,28 @@ class Request {
       : message_(message), sent_(message.meeting), stored_(stored), context_(context) {}
 
   Applied Run() {
-    if (stored_.parts().empty() && !context_.is_wanted) {
-      if (sent_.FindAttendee(context_.reaches_owner) == nullptr) return Refuse("the recipient is not an attendee");
+    if (stored_.parts().empty() && context_.consent == Consent::kNone) {
+      if (sent_.FindAttendee(context_.reaches_owner) == nullptr) return Applied::Of(Effect::kNotInvited);
       const Version version = VersionOf(sent_.parts().begin()->second);
       const Version floor = context_.floor.value_or(Version());
-      if (version.sequence < floor.sequence || version.stamp < floor.stamp)
-        return Refuse("the meeting has been deleted or cancelled");
+      if (version.sequence < floor.sequence || version.stamp < floor.stamp) return Applied::Of(Effect::kDeleted);
     }
     Parts parts = sent_.parts();
-    if (sent_.series() != nullptr && IsNews(message_, kSeries, stored_)) {
-      std::erase_if(parts, [this](const auto& keyed) { return keyed.first != kSeries && IsStoredLater(keyed.first); });
-      KeepAnsweredInstances(stored_, sent_, &parts);
-    } else {
-      std::erase_if(parts, [this](const auto& keyed) { return !IsNews(message_, keyed.first, stored_); });
-    }
-    if (parts.empty()) return Outdated();
-    for (auto& [key, part] : parts) Adopt(stored_.At(key), &part);
-    const bool has_series = parts.contains(kSeries);
-    for (const auto& [key, part] : stored_.parts()) {
-      if (!has_series || Survives(key)) parts.emplace(key, part);
-    }
-    for (auto& [key, part] : parts) SetOrganizer(&part);
-    return {.state = State::kChanged,
-            .note = stored_.parts().empty() ? "added" : "updated",
-            .calendar = Join(FrameFor(sent_, stored_), std::move(parts))};
+    has_series_ = sent_.series() != nullptr && IsNews(message_, kSeries, stored_);
+    std::erase_if(parts, [this](const auto& keyed) {
+      if (!has_series_) return !IsNews(message_, keyed.first, stored_);
+      return keyed.first != kSeries && IsStoredLater(keyed.first);
+    });
+    if (parts.empty()) return NothingNew(sent_, stored_);
+    Parts kept = has_series_ ? SortOverrides(&parts) : stored_.parts();
+    if (!has_series_ && stored_.series() != nullptr && !IsCancelled(*stored_.series()))
+      usual_answer_ = FindAnswer(stored_, kSeries, context_.is_own);
+    for (auto& [key, part] : parts) Adopt(key, &part);
+    parts.merge(kept);
+    KeepOwnParts(stored_, &parts);
+    SetOrganizer(NextOrganizer(sent_, stored_, context_), &parts);
+    return Applied::Of(stored_.parts().empty() ? Effect::kAdded : Effect::kUpdated,
+                       Join(FrameFor(sent_, stored_), std::move(parts)));
   }
 
  private:
@@ -85,74 +165,66 @@ class Request {
     return stored_.parts().contains(key) && VersionOf(stored_.parts().at(key)).stamp > VersionOf(*sent_.series()).stamp;
   }
 
-  // Outlook and Google send a changed series without its overrides, which remain in force unless it has been moved.
-  bool Survives(InstanceKey key) const {
-    if (IsStoredLater(key)) return true;
+  // Returns the stored overrides that outlast the new series: Outlook and Google send it without them. One that stays
+  // only for what is the attendee's own is added to `parts`, as the new series describes it.
+  Parts SortOverrides(Parts* parts) const {
     const Component* const series = stored_.series();
-    const bool is_moved = series != nullptr && stored_.TimesOf(*series) != sent_.TimesOf(*sent_.series());
-    const bool is_revived = series != nullptr && IsCancelled(*series);
-    return !message_.is_from_posthorn && !is_moved && !is_revived && sent_.Derive(key) != nullptr;
+    const bool are_in_force =
+        !message_.is_from_posthorn &&
+        (series == nullptr ||
+         (!IsCancelled(*series) && stored_.TimesOf(*series).Includes(sent_.TimesOf(*sent_.series()))));
+    Parts kept;
+    for (const auto& [key, part] : stored_.parts()) {
+      if (parts->contains(key)) continue;
+      const Component* const usual = sent_.Derive(key);
+      if (IsStoredLater(key) || (usual != nullptr && are_in_force && !stored_.FollowsSeries(key))) {
+        kept.emplace(key, part);
+      } else if (usual != nullptr && !IsCancelled(part) && stored_.TimesOf(part) == sent_.TimesOf(*usual)) {
+        parts->emplace(key, *usual);
+      }
+    }
+    return kept;
   }
 
-  // Gives a part of the message what is the attendee's own. The organizer cannot accept in the attendee's name.
-  void Adopt(const Component* old, Component* part) const {
+  // The attendee's answer holds as long as the time does. After that, the organizer can only confirm one that the
+  // attendee has given, or a decline.
+  void Adopt(InstanceKey key, Component* part) {
     const Version version = VersionOf(*part);
     if (version.stamp != kDistantPast)
       part->Find("ORGANIZER")->SetParameter(kReceivedParameter, FormatUtc(version.stamp));
-    const Property* const before = old == nullptr ? nullptr : FindAttendee(*old, context_.is_own);
-    if (Property* const own = FindOrAddOwner(before != nullptr, part)) {
-      const std::string sent = AnswerOf(*own);
-      const bool holds = before != nullptr && !IsCancelled(*old) && stored_.TimesOf(*old) == sent_.TimesOf(*part) &&
-                         (version.sequence == VersionOf(*old).sequence || sent != kNeedsAction);
-      own->SetParameter("PARTSTAT",
-                        holds ? AnswerOf(*before) : std::string(sent == kDeclined ? kDeclined : kNeedsAction));
+    const Component* const old = stored_.At(key);
+    Property* const own = FindOrAddOwner(old != nullptr && FindAttendee(*old, context_.is_own) != nullptr, part);
+    if (own == nullptr) return;
+    const Component* const unmoved = stored_.FindUnmoved(key, sent_.TimesOf(*part));
+    const Property* const given = unmoved == nullptr ? nullptr : FindAttendee(*unmoved, context_.is_own);
+    const std::string sent = AnswerOf(*own);
+    const bool holds = given != nullptr && !IsCancelled(*unmoved) &&
+                       VersionOf(*unmoved).sequence >= AskedAt(*part, context_.is_room ? version.sequence : 0);
+    if (given != nullptr && AnswerOf(*given) != kNeedsAction && (holds || sent == AnswerOf(*given))) {
+      CopyAnswer(*given, own);
+    } else if (holds || sent != usual_answer_ || !(has_series_ ? sent_ : stored_).HasUsualTime(key, *part)) {
+      own->SetParameter("PARTSTAT", sent == kDeclined && !holds ? kDeclined : kNeedsAction);
     }
-    if (old == nullptr) return;
-    std::ranges::copy_if(old->components, std::back_inserter(part->components),
-                         [](const Component& child) { return child.name == "VALARM"; });
-    if (const Property* const transparency = old->Find("TRANSP")) part->Set(*transparency);
+    if (key == kSeries) usual_answer_ = AnswerOf(*own);
   }
 
   // A member of an invited list needs a line of its own to answer with.
   Property* FindOrAddOwner(bool was_attendee, Component* part) const {
     if (Property* const own = FindAttendee(part, context_.is_own)) return own;
     const std::string list = AddressOf(FindAttendee(*part, context_.reaches_owner));
-    if (list.empty() && !was_attendee && !context_.is_wanted) return nullptr;
+    if (list.empty() && !was_attendee && context_.consent == Consent::kNone) return nullptr;
     Property& own = part->Add("ATTENDEE", "mailto:" + context_.owner);
     own.SetParameter("RSVP", "TRUE");
     if (!list.empty()) own.SetParameter("MEMBER", "mailto:" + list);
     return &own;
   }
 
-  // The organizer may have named a successor, for all parts. Google does so when an event moves to another calendar,
-  // and goes on sending from the person's address.
-  void SetOrganizer(Component* part) const {
-    Property organizer = *sent_.organizer();
-    CopyParameter(kReceivedParameter, part->Find("ORGANIZER"), &organizer);
-    CopyParameter(kSentParameter, stored_.organizer(), &organizer);
-    CopyParameter("SCHEDULE-AGENT", stored_.organizer(), &organizer);
-    // An outsider who has forwarded or forged a colleague's invitation gets no say in it.
-    if (!context_.organizer_account.empty()) {
-      organizer.SetParameter(kAccountParameter, context_.organizer_account);
-    } else if (WritesFor(organizer)) {
-      organizer.SetParameter(kAuthorParameter, context_.outside_author);
-    }
-    part->Set(std::move(organizer));
-  }
-
-  // Whether an outside author speaks for another address. One who has merely forwarded a new invitation does not.
-  bool WritesFor(const Property& organizer) const {
-    const std::string& author = context_.outside_author;
-    const std::string address = AddressOf(&organizer);
-    if (author.empty() || author == address) return false;
-    return !stored_.parts().empty() || address.ends_with(".calendar.google.com") ||
-           mail::EqualsIgnoreCase(organizer.ParameterValue("SENT-BY"), "mailto:" + author);
-  }
-
   const Incoming& message_;
   const Meeting& sent_;
   const Meeting& stored_;
   const IncomingContext& context_;
+  bool has_series_ = false;   // The message's series replaces the stored one.
+  std::string usual_answer_;  // The owner's, to the series that will be stored.
 };
 
 // ---- CANCEL ----
@@ -174,7 +246,7 @@ void MarkCancelled(Time stamp, Component* part) {
 Applied ApplyCancel(const Incoming& message, const Meeting& stored, const IncomingContext& context) {
   const Meeting& sent = message.meeting;
   if (stored.parts().empty()) {
-    Applied applied{.state = State::kCurrent, .note = "the calendar does not have the meeting"};
+    Applied applied = Applied::Of(Effect::kAbsent);
     if (sent.series() == nullptr) return applied;
     const Version version = VersionOf(*sent.series());
     const Version floor = context.floor.value_or(Version());
@@ -182,15 +254,18 @@ Applied ApplyCancel(const Incoming& message, const Meeting& stored, const Incomi
                      std::max(floor.stamp, version.stamp + std::chrono::seconds(1))};
     return applied;
   }
-  if (IsOnlyForList(sent, stored, context)) return Refuse("the recipient is still invited by name");
+  if (IsOnlyForList(sent, stored, context)) return Applied::Of(Effect::kStillInvited);
   Parts parts = stored.parts();
+  if (FindDoubt(sent, stored, context) != Doubt::kNone) SetOrganizer(NextOrganizer(sent, stored, context), &parts);
+  const Parts before = parts;
   for (const auto& [key, part] : sent.parts()) {
     if (!IsNews(message, key, stored)) continue;
     const Version version = VersionOf(part);
     if (const Component* const old = stored.At(key)) {
       Component& cancelled = parts.emplace(key, *old).first->second;
+      if (const Property* const organizer = before.begin()->second.Find("ORGANIZER")) cancelled.Set(*organizer);
       SetSequence(version.sequence, &cancelled);
-      MarkCancelled(version.stamp, &cancelled);
+      MarkCancelled(version.stamp != kDistantPast ? version.stamp : VersionOf(*old).stamp, &cancelled);
       if (key != kSeries) CopyParameter("RANGE", part.Find("RECURRENCE-ID"), cancelled.Find("RECURRENCE-ID"));
     }
     if (key != kSeries) continue;
@@ -198,107 +273,47 @@ Applied ApplyCancel(const Incoming& message, const Meeting& stored, const Incomi
       if (VersionOf(other).stamp <= version.stamp) MarkCancelled(version.stamp, &other);
     }
   }
-  if (parts == stored.parts()) return Outdated();
-  return {.state = State::kChanged, .note = "cancelled", .calendar = Join(stored.frame(), std::move(parts))};
+  if (parts == before) return NothingNew(sent, stored);
+  return Applied::Of(Effect::kCancelled, Join(stored.frame(), std::move(parts)));
 }
 
-// ---- REPLY ----
+Applied ApplyAsAttendee(const Incoming& message, const Meeting& stored, const IncomingContext& context) {
+  if (message.method == "REQUEST") return Request(message, stored, context).Run();
+  if (message.method == "CANCEL") return ApplyCancel(message, stored, context);
+  return Applied::Of(stored.parts().empty() ? Effect::kAbsent : Effect::kTimeStays);
+}
 
-class Reply {
- public:
-  Reply(const Meeting& sent, const Meeting& stored, const IncomingContext& context)
-      : sent_(sent), stored_(stored), context_(context), parts_(stored.parts()) {}
-
-  // The message's ORGANIZER is not looked at, because Exchange sends none.
-  Applied Run() {
-    if (!context_.is_own(AddressOf(stored_.organizer()))) return Refuse("the recipient organizes no such meeting");
-    Applied applied = Refuse("the sender is not the attendee who answers");
-    for (const auto& [key, part] : sent_.parts()) {
-      const Property* const attendee = FindAttendee(part, context_.is_authors);
-      if (attendee == nullptr) continue;
-      Applied one = Take(key, VersionOf(part), *attendee);
-      if (applied.state != State::kChanged) applied = std::move(one);
-    }
-    if (applied.state == State::kChanged) applied.calendar = Join(stored_.frame(), std::move(parts_));
-    return applied;
-  }
-
- private:
-  Applied Take(InstanceKey key, const Version& version, const Property& attendee) {
-    constexpr std::array<std::string_view, 7> kAnswers{kNeedsAction, kAccepted,   kTentative,  kDeclined,
-                                                       "DELEGATED",  "COMPLETED", "IN-PROCESS"};
-    const std::string answer = AnswerOf(attendee);
-    if (std::ranges::count(kAnswers, answer) == 0) return Refuse("the answer is unknown");
-    const Component* const old = stored_.At(key);
-    if (old == nullptr) return Refuse("the meeting has no such instance");
-    if (version.sequence < VersionOf(*old).sequence)
-      return {.state = State::kCurrent, .note = "it answers an older version of the meeting"};
-    Component part = *old;
-    Property* const line = FindOrAddAuthor(attendee, &part);
-    if (line == nullptr) return Refuse("the sender is not an attendee");
-    const bool has_answered = stored_.parts().contains(key) && line->FindParameter(kReceivedParameter) != nullptr;
-    if (has_answered && version.stamp <= StampOf(line, kReceivedParameter)) return Outdated();
-    if (key == kSeries) AnswerOverrides(version, AnswerOf(*line), answer);
-    line->SetParameter("PARTSTAT", answer);
-    line->SetParameter("SCHEDULE-STATUS", "2.0");
-    line->SetParameter(kReceivedParameter, FormatUtc(std::max(version.stamp, Time())));
-    parts_.insert_or_assign(key, std::move(part));
-    return {.state = State::kChanged, .note = "answered " + mail::LowerAscii(answer)};
-  }
-
-  // A member of an invited list goes on getting its mail through the list.
-  Property* FindOrAddAuthor(const Property& attendee, Component* part) const {
-    if (Property* const line = FindAttendee(part, context_.is_authors)) return line;
-    const std::string list = AddressOf(FindAttendee(*part, context_.reaches_author));
-    if (list.empty() && !context_.is_wanted) return nullptr;
-    Property& line = part->Add("ATTENDEE", "mailto:" + AddressOf(&attendee));
-    CopyParameter("CN", &attendee, &line);
-    if (list.empty()) return &line;
-    line.SetParameter("MEMBER", "mailto:" + list);
-    line.SetParameter("SCHEDULE-AGENT", "NONE");
-    return &line;
-  }
-
-  // The attendee does not know the overrides that only hold the answers of others.
-  void AnswerOverrides(const Version& version, std::string_view former, std::string_view answer) {
-    for (auto& [key, part] : parts_) {
-      Property* const line = FindAttendee(&part, context_.is_authors);
-      if (line == nullptr || sent_.parts().contains(key) || VersionOf(part).sequence > version.sequence) continue;
-      if (AnswerOf(*line) == former) line->SetParameter("PARTSTAT", answer);
-    }
-  }
-
-  const Meeting& sent_;
-  const Meeting& stored_;
-  const IncomingContext& context_;
-  Parts parts_;
-};
+// The message is tried even without consent, so that the user is asked only about one that would change something.
+Applied ApplyInDoubt(Doubt doubt, const Incoming& message, const Meeting& stored, const IncomingContext& context) {
+  Applied refusal = Applied::Of(doubt == Doubt::kNoOrganizer ? Effect::kNoOrganizer : Effect::kNotOrganizer);
+  if (context.consent == Consent::kNone) return refusal;
+  const bool has_brought_it =
+      doubt == Doubt::kOtherSender && NamesAuthor(stored.organizer(), kIntroducerParameter, context);
+  const bool is_likely = (has_brought_it && context.organizer_account.empty()) ||
+                         (doubt == Doubt::kNoOrganizer && context.is_authors(AddressOf(message.meeting.organizer())));
+  const bool has_consent = stored.parts().empty() || context.consent >= (is_likely ? Consent::kApply : Consent::kNamed);
+  Applied applied = ApplyAsAttendee(message, stored, context);
+  if (applied.state != State::kChanged) return has_consent || has_brought_it ? applied : refusal;
+  if (!context.author.empty()) applied.doubt = refusal.doubt = doubt;
+  return has_consent ? applied : refusal;
+}
 
 Applied ApplyByMethod(const Incoming& message, const Meeting& stored, const IncomingContext& context) {
-  const Meeting& sent = message.meeting;
-  if (message.method == "REPLY") return Reply(sent, stored, context).Run();
-  if (message.method != "REQUEST" && message.method != "CANCEL")
-    return Refuse("its method is not REQUEST, REPLY or CANCEL");
-  const bool is_new = stored.parts().empty();
-  const Property* const organizer = is_new ? sent.organizer() : stored.organizer();
-  if (AddressOf(sent.organizer()).empty()) return Refuse("it names no organizer");
-  if (organizer == nullptr) return Refuse("an event without an organizer has its UID");
-  if (context.is_own(AddressOf(organizer)) || context.is_own(AddressOf(sent.organizer())))
-    return {.state = State::kCurrent, .note = "the recipient is the organizer"};
-  const bool is_usual_author =
-      !context.outside_author.empty() && organizer->ParameterValue(kAuthorParameter) == context.outside_author;
-  if (!context.is_authors(AddressOf(organizer)) && !is_usual_author && !(is_new && context.is_wanted))
-    return Refuse("the sender is not the organizer");
+  if (message.method == "REPLY" || message.method == "COUNTER") return ApplyReply(message, stored, context);
+  if (message.method != "REQUEST" && message.method != "CANCEL" && message.method != "DECLINECOUNTER")
+    return Applied::Of(Effect::kUnknownMethod);
+  const std::string named = AddressOf(message.meeting.organizer());
+  if (named.empty()) return Applied::Of(Effect::kAnonymous);
+  if (context.is_own(AddressOf(stored.organizer())) || context.is_own(named)) return Applied::Of(Effect::kOwnMeeting);
+  if (const Doubt doubt = FindDoubt(message.meeting, stored, context); doubt != Doubt::kNone)
+    return ApplyInDoubt(doubt, message, stored, context);
   // An outsider could otherwise put a meeting under a colleague's name, and a colleague could make a room write to
   // anybody.
-  const bool crosses_site = context.outside_author.empty() == context.organizer_account.empty();
-  if (crosses_site && !context.is_wanted && AddressOf(sent.organizer()) != AddressOf(organizer))
-    return Refuse("it moves the meeting between an account here and an outside organizer");
-  return message.method == "REQUEST" ? Request(message, stored, context).Run() : ApplyCancel(message, stored, context);
-}
-
-bool IsAbout(const Incoming& message, InstanceKey key) {
-  return message.meeting.parts().contains(kSeries) || message.meeting.parts().contains(key);
+  const bool is_handed_over = !stored.parts().empty() && named != AddressOf(stored.organizer());
+  if (is_handed_over && context.is_author_here == context.organizer_account.empty() &&
+      context.consent == Consent::kNone)
+    return Applied::Of(Effect::kCrossesSite);
+  return ApplyAsAttendee(message, stored, context);
 }
 
 }  // namespace
@@ -325,30 +340,26 @@ base::Result<Incoming> ReadIncoming(std::string_view text) {
   return Incoming{std::move(method), std::move(uid), Meeting(std::move(calendar)), is_from_posthorn};
 }
 
-Applied Apply(const Incoming& message, const Meeting& stored, const IncomingContext& context) {
-  Applied applied = ApplyByMethod(message, stored, context);
-  return stored.is_exhausted() || message.meeting.is_exhausted() ? Refuse("it is about too many instances") : applied;
+Applied Applied::Of(Effect effect, std::optional<Component> calendar) {
+  const auto* const row = std::ranges::find(kEffects, effect, &EffectRow::effect);
+  CHECK(row != std::end(kEffects));
+  return {.state = row->state, .code = row->code, .note = std::string(row->note), .calendar = std::move(calendar)};
 }
 
-std::string FindAnswer(const Meeting& stored, const Incoming& message, const AddressTest& is_own) {
-  const Component* const part = stored.At(message.meeting.parts().begin()->first);
+Applied Apply(const Incoming& message, const Meeting& stored, const IncomingContext& context) {
+  const Meeting shown = WithHiddenDates(stored, context.is_own);
+  Applied applied = ApplyByMethod(message, shown, context);
+  if (shown.is_exhausted() || message.meeting.is_exhausted()) return Applied::Of(Effect::kTooLarge);
+  if (const std::set<Time> hidden = HiddenDates(stored); applied.calendar && !hidden.empty())
+    applied.calendar = HideDates(Meeting(*std::move(applied.calendar)), hidden, context.is_own);
+  return applied;
+}
+
+std::string FindAnswer(const Meeting& stored, InstanceKey key, const AddressTest& is_own) {
+  if (key && HiddenDates(stored).contains(*key)) return std::string(kDeclined);
+  const Component* const part = stored.At(key);
   const Property* const own = part == nullptr ? nullptr : FindAttendee(*part, is_own);
   return own == nullptr ? std::string() : AnswerOf(*own);
-}
-
-Component WithAnswer(const Meeting& stored, const Incoming& message, const AddressTest& is_own,
-                     std::string_view answer) {
-  const std::string former = FindAnswer(stored, message, is_own);
-  Parts parts = stored.parts();
-  for (auto& [key, part] : parts) {
-    Property* const own = FindAttendee(&part, is_own);
-    if (own == nullptr || !IsAbout(message, key)) continue;
-    // An instance that the message does not name keeps an answer of its own, unless the whole series is declined.
-    const bool has_own_answer = AnswerOf(*own) != kNeedsAction && AnswerOf(*own) != former;
-    if (message.meeting.parts().contains(key) || !has_own_answer || answer == kDeclined)
-      own->SetParameter("PARTSTAT", answer);
-  }
-  return Join(stored.frame(), std::move(parts));
 }
 
 }  // namespace vobject::itip

@@ -5,40 +5,14 @@
 #include <gtest/gtest.h>
 
 #include "base/seed_testing.h"
-#include "vobject/itip/itip_testing.h"
+#include "vobject/itip/invitations_testing.h"
 
 namespace vobject::itip {
 namespace {
 
 constexpr std::string_view kAllOfMarch = "0301T09 0308T09 0315T09 0322T09";
 constexpr std::string_view kNothingNew = "the calendar has this version or a newer one";
-
-std::string MessageText(std::string_view method, std::string_view components) {
-  return WithDomain(WrapInCalendar(fmt::format("METHOD:{}|{}", method, components)));
-}
-
-void MoveToAfternoon(Component* part) {
-  for (const auto& [name, hour] : {std::pair("DTSTART", "14"), std::pair("DTEND", "15")})
-    part->Find(name)->value.replace(9, 2, hour);
-}
-
-// Ann has invited Bob and Cat to a weekly meeting.
-class Invitations : public testing::Test {
- protected:
-  Invitations() {
-    ann_.Put(PartText(kWeekly, "ann bob cat"));
-    invitation_ = ann_.sent().front();
-    bob_.Hear(ann_);
-    cat_.Hear(ann_);
-  }
-
-  const InstanceKey second_ = InstantAt("20270308T090000Z");
-  Person ann_{"ann"};
-  Person bob_{"bob"};
-  Person cat_{"cat"};
-  Person dan_{"dan"};
-  Outgoing invitation_;
-};
+constexpr std::string_view kNotOrganizer = "the sender is not the organizer";
 
 // ---- The mistakes of other servers ----
 
@@ -130,13 +104,13 @@ TEST_F(Invitations, OnlyTheStoredOrganizerChangesAMeeting) {
       WrapInEvent(std::string(kWeekly) + "|SEQUENCE:9|ORGANIZER:mailto:cat@|ATTENDEE:mailto:bob@");
   for (const std::string& text :
        {MessageText("REQUEST", forged), MessageText("CANCEL", forged), MessageText("REQUEST", as_own)}) {
-    for (const bool is_wanted : {false, true})
-      EXPECT_EQ(bob_.Receive(text, "cat@a.test", is_wanted), "the sender is not the organizer");
+    for (const Consent consent : {Consent::kNone, Consent::kClick, Consent::kApply})
+      EXPECT_EQ(bob_.Receive(text, "cat@a.test", consent), "the sender is not the organizer");
   }
   EXPECT_EQ(ann_.Receive(MessageText("REQUEST", as_own), "cat@a.test"), "the recipient is the organizer");
   EXPECT_EQ(bob_.Receive(MessageText("REQUEST", as_own + "|" + forged), "cat@a.test"),
             "its instances have different organizers");
-  EXPECT_EQ(bob_.Receive(MessageText("COUNTER", forged), "ann@a.test"), "its method is not REQUEST, REPLY or CANCEL");
+  EXPECT_EQ(bob_.Receive(MessageText("REFRESH", forged), "ann@a.test"), "its method is not supported");
   dan_.Put(WrapInEvent(kWeekly));
   EXPECT_EQ(dan_.Receive(invitation_), "an event without an organizer has its UID");
 }
@@ -151,7 +125,7 @@ TEST_F(Invitations, OnlyTheAttendeeAnswersAndOnlyForThemself) {
   EXPECT_EQ(ann_.Receive(reply, "bob@a.test"), "answered accepted");
   EXPECT_EQ(ann_.AnswerOf("cat"), kNeedsAction);
   EXPECT_EQ(ann_.stored().series()->Value("SUMMARY"), "Plan");
-  EXPECT_EQ(ann_.Receive(reply, "eve@a.test", /*is_wanted=*/true), "answered accepted");
+  EXPECT_EQ(ann_.Receive(reply, "eve@a.test", Consent::kClick), "answered accepted");
 }
 
 TEST_F(Invitations, AnOrganizerSetsNeitherTheAnswerNorAnAlarmOfTheRecipient) {
@@ -170,17 +144,73 @@ TEST_F(Invitations, AHugeOrganizerIsNotCopiedIntoEveryInstance) {
 
 TEST_F(Invitations, AForwardedInvitationIsAddedOnlyOnRequest) {
   EXPECT_EQ(dan_.Receive(invitation_), "the recipient is not an attendee");
-  EXPECT_EQ(dan_.Receive(Write(invitation_.calendar), "ann@a.test", /*is_wanted=*/true), "added");
+  EXPECT_EQ(dan_.Receive(Write(invitation_.calendar), "ann@a.test", Consent::kClick), "added");
   EXPECT_EQ(dan_.Answer(kAccepted), "REPLY ann series#0=ACCEPTED");
 }
 
 TEST_F(Invitations, AcceptingTheSeriesLeavesADeclinedInstanceDeclined) {
   bob_.Answer(kDeclined, second_);
-  const base::Result<Incoming> message = ReadIncoming(Write(invitation_.calendar));
-  ASSERT_TRUE(message);
-  const Meeting answered(WithAnswer(bob_.stored(), *message, bob_.context().is_own, kAccepted));
-  EXPECT_EQ(AnswerOf(*FindAttendee(*answered.series(), bob_.context().is_own)), kAccepted);
-  EXPECT_EQ(AnswerOf(*FindAttendee(*answered.At(second_), bob_.context().is_own)), kDeclined);
+  bob_.Follow(PlanAnswer(bob_.stored(), {.keys = {kSeries, second_}, .partstat = "ACCEPTED"}, bob_.context()));
+  EXPECT_EQ(bob_.AnswerOf("bob"), kAccepted);
+  EXPECT_EQ(bob_.AnswerOf("bob", second_), kDeclined);
+}
+
+// ---- A click that names the sender ----
+
+// Returns a message about the weekly meeting, which invites Dan.
+std::string FromOrganizer(std::string_view method, std::string_view organizer, int sequence) {
+  return MessageText(method, WrapInEvent(fmt::format("{0}|SEQUENCE:{1}|DTSTAMP:2027030{1}T000000Z|LOCATION:{1}|"
+                                                     "ORGANIZER:mailto:{2}@|ATTENDEE:mailto:dan@",
+                                                     kWeekly, sequence, organizer)));
+}
+
+TEST_F(Invitations, AServiceThatHasBroughtAMeetingChangesItAfterAClick) {
+  EXPECT_EQ(dan_.Receive(FromOrganizer("REQUEST", "ann", 1), "cloud@a.test", Consent::kClick), "added");
+  EXPECT_EQ(dan_.Receive(FromOrganizer("REQUEST", "ann", 1), "cloud@a.test", Consent::kClick), kNothingNew);
+  for (const Consent consent : {Consent::kNone, Consent::kClick})
+    EXPECT_EQ(dan_.Receive(FromOrganizer("REQUEST", "ann", 2), "cloud@a.test", consent), kNotOrganizer);
+  EXPECT_EQ(dan_.applied().doubt, Doubt::kOtherSender);
+  EXPECT_EQ(dan_.Receive(FromOrganizer("CANCEL", "ann", 2), "eve@a.test", Consent::kApply), kNotOrganizer);
+  EXPECT_EQ(dan_.Receive(FromOrganizer("REQUEST", "ann", 2), "cloud@a.test", Consent::kApply), "updated");
+  EXPECT_EQ(dan_.Receive(FromOrganizer("CANCEL", "ann", 3), "cloud@a.test"), "cancelled");
+}
+
+TEST_F(Invitations, ANamedSenderIsRememberedOnlyForThatOrganizer) {
+  dan_.Receive(FromOrganizer("REQUEST", "ann", 1), "cloud@a.test", Consent::kNamed);
+  dan_.Answer(kAccepted);
+  EXPECT_EQ(dan_.Receive(FromOrganizer("REQUEST", "ann", 2), "ann@a.test"), "updated");
+  EXPECT_EQ(dan_.Receive(FromOrganizer("REQUEST", "ann", 3), "cloud@a.test"), "updated");
+  EXPECT_EQ(dan_.Receive(FromOrganizer("REQUEST", "eve", 4), "cloud@a.test", Consent::kApply), kNotOrganizer);
+  EXPECT_EQ(dan_.applied().doubt, Doubt::kNewOrganizer);
+}
+
+TEST_F(Invitations, ANewOrganizerTakesOverOnlyByName) {
+  dan_.Receive(FromOrganizer("REQUEST", "ann", 1), "ann@a.test");
+  EXPECT_EQ(dan_.Receive(FromOrganizer("REQUEST", "cat", 2), "cat@a.test", Consent::kApply), kNotOrganizer);
+  EXPECT_EQ(dan_.Receive(FromOrganizer("REQUEST", "cat", 2), "cat@a.test", Consent::kNamed), "updated");
+  EXPECT_EQ(dan_.Receive(FromOrganizer("CANCEL", "ann", 3), "ann@a.test"), kNotOrganizer);
+  EXPECT_EQ(dan_.Receive(FromOrganizer("CANCEL", "cat", 3), "cat@a.test"), "cancelled");
+}
+
+TEST_F(Invitations, NobodyIsAskedAboutAStrangersMessageThatChangesNothing) {
+  dan_.Receive(FromOrganizer("REQUEST", "ann", 2), "ann@a.test");
+  EXPECT_EQ(dan_.Receive(FromOrganizer("REQUEST", "ann", 1), "eve@a.test", Consent::kClick), kNotOrganizer);
+  EXPECT_EQ(dan_.applied().doubt, Doubt::kNone);
+}
+
+TEST_F(Invitations, AnImportedEventGetsItsOrganizerByAClick) {
+  for (const std::string_view method : {"REQUEST", "CANCEL"}) {
+    Person dan("dan");
+    dan.Put(WrapInEvent(std::string(kWeekly) + "|SEQUENCE:1|DTSTAMP:20270302T000000Z|CLASS:PRIVATE"));
+    dan.Receive(FromOrganizer(method, "ann", 1), "eve@a.test", Consent::kApply);
+    dan.Receive(FromOrganizer(method, "ann", 1), "ann@a.test", Consent::kClick);
+    EXPECT_EQ(dan.applied().doubt, Doubt::kNoOrganizer);
+    EXPECT_EQ(dan.stored().organizer(), nullptr);
+    dan.Receive(FromOrganizer(method, "ann", 1), "ann@a.test", Consent::kApply);
+    EXPECT_EQ(dan.applied().state, Applied::State::kChanged) << method;
+    EXPECT_EQ(dan.Receive(FromOrganizer("REQUEST", "ann", 3), "ann@a.test"), "updated");
+    EXPECT_EQ(dan.stored().series()->Value("CLASS"), "PRIVATE");
+  }
 }
 
 // ---- Updates ----
@@ -250,7 +280,8 @@ TEST_F(Invitations, AHandOverDoesNotEnterOrLeaveTheSite) {
   for (const bool is_ann_here : {false, true}) {
     for (const bool is_cat_here : {false, true}) {
       IncomingContext context{};
-      context.outside_author = is_ann_here ? "" : "ann@a.test";
+      context.author = "ann@a.test";
+      context.is_author_here = is_ann_here;
       context.organizer_account = is_cat_here ? "7" : "";
       EXPECT_EQ(ApplyWithCatAsOrganizer(bob_.stored(), context).calendar.has_value(), is_ann_here == is_cat_here);
     }
@@ -259,9 +290,9 @@ TEST_F(Invitations, AHandOverDoesNotEnterOrLeaveTheSite) {
 
 TEST_F(Invitations, AClickGivesAnOutsiderNoSayInTheMeetingOfAColleague) {
   IncomingContext context{};
-  context.outside_author = "ann@a.test";
+  context.author = "ann@a.test";
   context.organizer_account = "7";
-  context.is_wanted = true;
+  context.consent = Consent::kClick;
   const Meeting added(ApplyWithCatAsOrganizer(Meeting(), context).calendar.value_or(Component()));
   ASSERT_NE(added.organizer(), nullptr);
   EXPECT_EQ(added.organizer()->FindParameter(kAuthorParameter), nullptr);
@@ -269,8 +300,8 @@ TEST_F(Invitations, AClickGivesAnOutsiderNoSayInTheMeetingOfAColleague) {
 
 TEST_F(Invitations, AClickGivesNoSayToWhoHasForwardedAnOutsidersMeeting) {
   IncomingContext context{};
-  context.outside_author = "ann@a.test";
-  context.is_wanted = true;
+  context.author = "ann@a.test";
+  context.consent = Consent::kClick;
   const Meeting added(ApplyWithCatAsOrganizer(Meeting(), context).calendar.value_or(Component()));
   ASSERT_NE(added.organizer(), nullptr);
   EXPECT_EQ(added.organizer()->FindParameter(kAuthorParameter), nullptr);

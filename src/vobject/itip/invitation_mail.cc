@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/utf8.h"
+#include "mail/ascii.h"
 
 namespace vobject::itip {
 namespace {
@@ -21,6 +22,9 @@ Wording WordingOf(const Outgoing& message, const Component& part) {
   if (message.calendar.Has("METHOD", "REQUEST"))
     return message.is_update ? Wording{"Updated invitation", "has updated this invitation"}
                              : Wording{"Invitation", "invites you"};
+  if (message.calendar.Has("METHOD", "COUNTER")) return {"New time proposed", "proposes another time"};
+  if (message.calendar.Has("METHOD", "DECLINECOUNTER"))
+    return {"New time declined", "has declined your proposal, so the time stays"};
   const std::string answer = AnswerOf(*part.Find("ATTENDEE"));
   if (answer == kAccepted) return {"Accepted", "has accepted"};
   if (answer == kDeclined) return {"Declined", "has declined"};
@@ -60,7 +64,7 @@ InvitationMail ComposeInvitation(const Outgoing& message, std::string_view write
   const Meeting meeting(message.calendar);
   const Component& part = meeting.parts().begin()->second;
   const std::string_view method = message.calendar.Value("METHOD");
-  const Property* const sender = part.Find(method == "REPLY" ? "ATTENDEE" : "ORGANIZER");
+  const Property* const sender = part.Find(method == "REPLY" || method == "COUNTER" ? "ATTENDEE" : "ORGANIZER");
   const std::string name(AddressOf(sender) == message.from ? sender->ParameterValue("CN") : "");
   const std::string title(base::CutText(part.Text("SUMMARY"), kTitleBytesMax));
   const Wording wording = WordingOf(message, part);
@@ -75,6 +79,13 @@ InvitationMail ComposeInvitation(const Outgoing& message, std::string_view write
     if (key == kSeries) break;
   }
   add_line("Where:", part.Text("LOCATION"));
+  for (const Property* const attendee : part.FindAll("ATTENDEE")) {
+    if (method != "REQUEST" || !attendee->HasParameter("CUTYPE", "ROOM") || AnswerOf(*attendee) != kDeclined) continue;
+    const std::string room(attendee->ParameterValue("CN"));
+    add_line("Room:", (room.empty() ? AddressOf(attendee) : room) + " has declined, and is not booked");
+  }
+  if (method == "COUNTER") add_line("Answer:", mail::LowerAscii(AnswerOf(*sender)));
+  if (method != "REQUEST" && method != "CANCEL") add_line("Comment:", part.Text("COMMENT"));
   add_line("Organizer:", AddressOf(meeting.organizer()));
   add_line("Sent by:", writer);
   if (const std::string description = part.Text("DESCRIPTION"); !description.empty()) text += "\n" + description + "\n";

@@ -44,5 +44,13 @@ TEST(ComposeInvitation, SaysInTheSubjectWhatHasHappened) {
   EXPECT_EQ(subject(ann), "Cancelled: Other");
 }
 
+TEST(ComposeInvitation, NamesARoomThatHasDeclined) {
+  const Meeting meeting = MeetingOf(PartText(kWeekly, "bob hall;CUTYPE=ROOM;CN=Hall;PARTSTAT=DECLINED"));
+  const Outgoing update{.from = "ann@a.test", .calendar = MakeMessage("REQUEST", meeting, meeting.parts(), Time())};
+  const InvitationMail invitation = ComposeInvitation(update, "");
+  const std::string message = mail::ComposeMessage(invitation.header, invitation.body);
+  EXPECT_THAT(message, testing::HasSubstr("Hall has declined, and is not booked"));
+}
+
 }  // namespace
 }  // namespace vobject::itip

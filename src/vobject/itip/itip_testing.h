@@ -80,8 +80,10 @@ class Person {
  public:
   explicit Person(std::string name) : name_(std::move(name)) {}
 
+  const std::string& name() const { return name_; }
   const Meeting& stored() const { return stored_; }
   const std::vector<Outgoing>& sent() const { return sent_; }
+  const Applied& applied() const { return applied_; }
   ChangeContext context() const {
     return {.now = InstantAt("20270201T120000Z"),
             .is_own = IsOf(name_),
@@ -102,6 +104,13 @@ class Person {
   }
   std::string Put(std::string_view components) { return Put(MeetingOf(components)); }
 
+  // Stores and sends what a click has planned.
+  std::string Follow(Plan plan) {
+    if (plan.calendar) stored_ = Stored(*plan.calendar);
+    sent_ = std::move(plan.messages);
+    return Describe(sent_);
+  }
+
   // Changes the part with that key, as a client would.
   template <class Change>
   std::string Edit(InstanceKey key, Change change) {
@@ -114,21 +123,21 @@ class Person {
   }
 
   // Returns the note.
-  std::string Receive(std::string_view text, std::string_view author, bool is_wanted = false) {
+  std::string Receive(std::string_view text, std::string_view author, Consent consent = Consent::kNone) {
     const base::Result<Incoming> message = ReadIncoming(text);
     if (!message) return message.error().message();
-    const Applied applied = Apply(*message, stored_,
-                                  {.owner = WithDomain(name_ + "@"),
-                                   .is_own = IsOf(name_),
-                                   .reaches_owner = Reaches(name_),
-                                   .is_authors = IsOf(NameIn(author)),
-                                   .reaches_author = Reaches(NameIn(author)),
-                                   .outside_author = std::string(author),
-                                   .floor = floor_,
-                                   .is_wanted = is_wanted});
-    if (applied.calendar) stored_ = Stored(*applied.calendar);
-    if (applied.floor) floor_ = applied.floor;
-    return applied.note;
+    applied_ = Apply(*message, stored_,
+                     {.owner = WithDomain(name_ + "@"),
+                      .is_own = IsOf(name_),
+                      .reaches_owner = Reaches(name_),
+                      .is_authors = IsOf(NameIn(author)),
+                      .reaches_author = Reaches(NameIn(author)),
+                      .author = std::string(author),
+                      .floor = floor_,
+                      .consent = consent});
+    if (applied_.calendar) stored_ = Stored(*applied_.calendar);
+    if (applied_.floor) floor_ = applied_.floor;
+    return applied_.note;
   }
   std::string Receive(const Outgoing& message) { return Receive(Write(message.calendar), message.from); }
   // Takes what the other's last change has sent to this person.
@@ -141,8 +150,8 @@ class Person {
   }
 
   std::string AnswerOf(std::string name, InstanceKey key = kSeries) const {
-    const Property* const attendee = FindAttendee(*stored_.At(key), IsOf(std::move(name)));
-    return attendee == nullptr ? "none" : itip::AnswerOf(*attendee);
+    const std::string answer = FindAnswer(stored_, key, IsOf(std::move(name)));
+    return answer.empty() ? "none" : answer;
   }
   // Returns the instances of March that are not cancelled, as "0301T09 0308T14".
   std::string March() const {
@@ -175,6 +184,7 @@ class Person {
   Meeting stored_;
   std::optional<Version> floor_;
   std::vector<Outgoing> sent_;
+  Applied applied_;
 };
 
 }  // namespace vobject::itip

@@ -4,6 +4,10 @@
 #include <charconv>
 #include <utility>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/text.h"
 #include "mail/address/address.h"
 #include "mail/ascii.h"
 #include "vobject/expand.h"
@@ -23,21 +27,18 @@ void Shorten(Property* organizer) {
     *organizer = {.name = organizer->name, .value = "mailto:" + AddressOf(organizer)};
 }
 
-bool IsEndOfRule(std::string_view rule_part) {
-  return mail::StartsWithIgnoreCase(rule_part, "UNTIL=") || mail::StartsWithIgnoreCase(rule_part, "COUNT=");
-}
-
-// Clients write an unchanged rule in their own order, and with or without its defaults.
-std::set<std::string> PatternOf(std::string_view rule) {
-  std::set<std::string> pattern;
-  const std::string upper = mail::UpperAscii(rule);
-  for (const std::string_view part : SplitValue(upper, ';')) {
-    if (part.empty() || IsEndOfRule(part) || part == "INTERVAL=1" || part.starts_with("WKST=")) continue;
-    const std::string name(part.substr(0, part.find('=') + 1));
-    for (const std::string_view value : SplitValue(part.substr(name.size()), ','))
-      pattern.insert(name + std::string(value));
+// Clients reorder lists, and change line ends and the blanks around them.
+std::string ComparableText(const Component& part, std::string_view name) {
+  std::set<std::string> texts;
+  for (const Property* const property : part.FindAll(name)) {
+    std::string text;
+    for (const char c : UnescapeText(property->value)) {
+      if (!mail::IsSpace(c) || !text.ends_with(' ')) text += mail::IsSpace(c) ? ' ' : c;
+    }
+    texts.emplace(mail::Trim(text));
   }
-  return pattern;
+  texts.erase(std::string());
+  return fmt::to_string(fmt::join(texts, "\n"));
 }
 
 }  // namespace
@@ -109,8 +110,17 @@ void SetSequence(std::int64_t sequence, Component* part) {
   if (VersionOf(*part).sequence != sequence) part->Set("SEQUENCE", std::to_string(sequence));
 }
 
+std::int64_t AskedAt(const Component& part, std::int64_t otherwise) {
+  const std::optional<std::uint32_t> sequence = base::ParseNumber<std::uint32_t>(part.Value(kAskedProperty));
+  return sequence ? *sequence : otherwise;
+}
+
 bool IsCancelled(const Component& part) {
   return part.Has("STATUS", "CANCELLED");
+}
+
+bool Repeats(const Component& part) {
+  return part.Find("RECURRENCE-ID") == nullptr && (!part.Value("RRULE").empty() || part.Find("RDATE") != nullptr);
 }
 
 void RemovePrivateParts(Component* part) {
@@ -125,6 +135,24 @@ void RemovePrivateParts(Component* part) {
 Component Join(Component frame, Parts parts) {
   for (auto& [key, part] : parts) frame.components.push_back(std::move(part));
   return frame;
+}
+
+std::optional<Slot> ParseSlot(std::string_view start, std::string_view end) {
+  const std::optional<DateTime> first = ParseDateTime(start);
+  const std::optional<DateTime> last = ParseDateTime(end);
+  const auto is_plain = [](const DateTime& one) { return one.is_date || one.zone.has_value(); };
+  if (!first || !last || !is_plain(*first) || !is_plain(*last)) return std::nullopt;
+  if (first->is_date != last->is_date || last->local < first->local) return std::nullopt;
+  return Slot{first->ToUtc(), last->ToUtc(), first->is_date};
+}
+
+bool Times::Includes(const Times& next) const {
+  if (*this == next) return true;
+  return start && next.start && *end - *start == *next.end - *next.start && rule.Includes(next.rule);
+}
+
+bool Times::operator==(const Times& other) const {
+  return start == other.start && end == other.end && rule.WithoutEnd() == other.rule.WithoutEnd();
 }
 
 Meeting::Meeting(Component calendar) : zones_(calendar), frame_(std::move(calendar)) {
@@ -175,9 +203,8 @@ const Component* Meeting::At(InstanceKey key) const {
   return found != parts_.end() ? &found->second : Derive(key);
 }
 
-const Component* Meeting::Derive(InstanceKey key) const {
-  if (key == kSeries || !parts_.contains(kSeries)) return nullptr;
-  if (const auto known = derived_.find(key); known != derived_.end()) return &known->second;
+std::optional<Instance> Meeting::FindInSeries(InstanceKey key) const {
+  if (key == kSeries || !parts_.contains(kSeries)) return std::nullopt;
   if (!source_) {
     Component calendar = frame_;
     for (const auto& [own_key, part] : parts_) {
@@ -186,10 +213,33 @@ const Component* Meeting::Derive(InstanceKey key) const {
     }
     source_ = {calendar, Schedule::Of(calendar).value_or(Schedule()), kDerivedBytesMax / Write(calendar).size()};
   }
-  const std::optional<Instance> instance = source_->schedule.Find({.local = Zone().ToLocal(*key), .zone = Zone()});
+  return source_->schedule.Find({.local = Zone().ToLocal(*key), .zone = Zone()});
+}
+
+const Component* Meeting::Derive(InstanceKey key) const {
+  if (const auto known = derived_.find(key); known != derived_.end()) return &known->second;
+  const std::optional<Instance> instance = FindInSeries(key);
   if (!instance) return nullptr;
   is_exhausted_ = derived_.size() == source_->copies_max;
-  return is_exhausted_ ? nullptr : &derived_.emplace(key, MakeOverride(source_->calendar, *instance)).first->second;
+  if (is_exhausted_) return nullptr;
+  Component& part = derived_.emplace(key, MakeOverride(source_->calendar, *instance)).first->second;
+  for (Property* const attendee : part.FindAll("ATTENDEE")) attendee->RemoveParameter(kFormerAnswersParameter);
+  return &part;
+}
+
+const Component* Meeting::FindUnmoved(InstanceKey key, const Times& times) const {
+  const Component* old = At(key);
+  // A series that moves gives new keys also to the dates that stay where they are.
+  if (old == nullptr && key != kSeries && times.start) {
+    if (keys_by_start_.empty()) {
+      for (const auto& [own_key, part] : parts_) {
+        if (own_key != kSeries) keys_by_start_.emplace(TimesOf(part).start, own_key);
+      }
+    }
+    const auto found = keys_by_start_.find(times.start);
+    old = At(found != keys_by_start_.end() ? found->second : times.start);
+  }
+  return old != nullptr && TimesOf(*old).Includes(times) ? old : nullptr;
 }
 
 Content Meeting::ContentOf(const Component& part) const {
@@ -198,22 +248,20 @@ Content Meeting::ContentOf(const Component& part) const {
                               .extra_dates = DatesOf(part, "RDATE"),
                               .is_cancelled = IsCancelled(part),
                               .organizer = AddressOf(organizer())},
-                  .texts = {}};
-  for (const std::string_view rule_part : SplitValue(part.Value("RRULE"), ';')) {
-    if (IsEndOfRule(rule_part)) content.essence.rule_end = rule_part;
-  }
-  for (const std::string_view name : {"SUMMARY", "LOCATION", "DESCRIPTION", "URL", "CONFERENCE", "ATTACH"}) {
-    std::string& text = content.texts.emplace_back();
-    for (const Property* const property : part.FindAll(name)) text += UnescapeText(property->value);
-  }
-  // Clients add and drop the default values of these two.
-  content.texts.emplace_back(part.Has("CLASS", "PUBLIC") ? "" : part.Value("CLASS"));
-  content.texts.emplace_back(part.Has("STATUS", "CONFIRMED") || part.name == "VTODO" ? "" : part.Value("STATUS"));
+                  .texts = {},
+                  .is_private = HasPrivateClass(part)};
+  if (content.essence.times.rule.has_end()) content.essence.rule_end = content.essence.times.rule;
+  // Some clients repeat DTSTART as an RDATE.
+  content.essence.extra_dates.erase(content.essence.times.start.value_or(kDistantPast));
+  for (const std::string_view name : {"SUMMARY", "LOCATION", "DESCRIPTION", "URL", "CONFERENCE", "ATTACH"})
+    content.texts.push_back(ComparableText(part, name));
+  // Clients add and drop STATUS:CONFIRMED.
+  content.texts.emplace_back(part.Has("STATUS", "TENTATIVE") ? kTentative : "");
   return content;
 }
 
 Times Meeting::TimesOf(const Component& part) const {
-  Times times{.start = {}, .end = {}, .pattern = PatternOf(part.Value("RRULE"))};
+  Times times;
   const std::optional<DateTime> start = zones_.Read(part.Find("DTSTART"));
   const std::optional<DateTime> end = zones_.Read(part.Find(part.name == "VTODO" ? "DUE" : "DTEND"));
   if (start) {
@@ -222,7 +270,44 @@ Times Meeting::TimesOf(const Component& part) const {
     times.end = ParseDuration(part.Value("DURATION")).value_or(usual).After(*start);
   }
   if (end) times.end = end->ToUtc();
+  // Some clients repeat a task from its DUE, and some copy the rule into overrides.
+  const Property* const first = part.Find(start ? "DTSTART" : "DUE");
+  if (first != nullptr && (start || end) && part.Find("RECURRENCE-ID") == nullptr)
+    times.rule = Repetition(part.Value("RRULE"), start ? *start : *end, first->ParameterValue("TZID"));
   return times;
+}
+
+std::optional<Slot> Meeting::SlotOf(const Component& part) const {
+  const std::optional<DateTime> start = zones_.Read(part.Find("DTSTART"));
+  if (!start || part.name != "VEVENT") return std::nullopt;
+  return Slot{start->ToUtc(), std::max(start->ToUtc(), *TimesOf(part).end), start->is_date};
+}
+
+void Meeting::MoveTo(const Slot& slot, Component* part) const {
+  const std::optional<DateTime> old = zones_.Read(part->Find("DTSTART"));
+  const std::string tzid(old ? part->Find("DTSTART")->ParameterValue("TZID") : "");
+  const Zone zone = old && old->zone ? *old->zone : Zone();
+  const bool is_local = !slot.is_date && old && !old->is_date && (!tzid.empty() || !old->zone);
+  part->Remove("DURATION");
+  for (const auto& [name, time] : {std::pair("DTSTART", slot.start), std::pair("DTEND", slot.end)}) {
+    Property& property = part->Set(name, slot.Format(time));
+    if (slot.is_date) property.SetParameter("VALUE", "DATE");
+    // The second of two equal wall-clock times can only be written in UTC.
+    if (!is_local || zone.ToUtc(zone.ToLocal(time)) != time) continue;
+    property.value = FormatLocal(zone.ToLocal(time));
+    if (!tzid.empty()) property.SetParameter("TZID", tzid);
+  }
+}
+
+bool Meeting::HasUsualTime(InstanceKey key, const Component& part) const {
+  const std::optional<Instance> usual = FindInSeries(key);
+  if (!usual) return false;
+  const Times times = TimesOf(part);
+  return times.end == usual->period.end && times.start.value_or(usual->period.start) == usual->period.start;
+}
+
+bool Meeting::TakesPlace(const Component& part) const {
+  return !IsCancelled(part) && (series() == nullptr || !IsCancelled(*series()));
 }
 
 std::set<Time> Meeting::ExcludedDates() const {
@@ -231,11 +316,12 @@ std::set<Time> Meeting::ExcludedDates() const {
 
 std::set<Time> Meeting::DatesOf(const Component& part, std::string_view property) const {
   std::set<Time> dates;
+  const std::optional<DateTime> start = zones_.Read(part.Find("DTSTART"));
   for (const Property* const list : part.FindAll(property)) {
     const std::optional<Zone> zone = zones_.Find(list->ParameterValue("TZID"));
     for (const std::string_view value : SplitValue(list->value, ',')) {
-      const std::optional<DateTime> date = ParseDateTime(value.substr(0, value.find('/')));
-      if (date) dates.insert(date->ToUtc(zone && !date->is_date ? *zone : Zone()));
+      const std::optional<DateTime> date = ParseDateTime(value.substr(0, value.find('/')), zone);
+      if (date) dates.insert((start ? AlignWithStart(*date, *start) : *date).ToUtc());
     }
   }
   return dates;
@@ -243,7 +329,10 @@ std::set<Time> Meeting::DatesOf(const Component& part, std::string_view property
 
 bool Meeting::FollowsSeries(InstanceKey key) const {
   const Component* const usual = Derive(key);
-  if (usual == nullptr || ContentOf(*usual) != ContentOf(parts_.at(key))) return false;
+  if (usual == nullptr) return false;
+  const Content series = ContentOf(*usual);
+  const Content own = ContentOf(parts_.at(key));
+  if (series.essence != own.essence || series.texts != own.texts) return false;
   const auto address = [](const auto& attendee) { return attendee.first; };
   return std::ranges::equal(AttendeesOf(*usual), AttendeesOf(parts_.at(key)), {}, address, address);
 }
@@ -257,13 +346,14 @@ bool Meeting::IsOver(Time now) const {
   return parts_.begin()->second.name == "VEVENT" && schedule && !schedule->Overlaps(&future);
 }
 
-void KeepAnsweredInstances(const Meeting& before, const Meeting& after, Parts* parts) {
-  if (before.series() == nullptr || after.series() == nullptr) return;
-  if (before.TimesOf(*before.series()) != after.TimesOf(*after.series())) return;
-  for (const auto& [key, part] : before.parts()) {
-    if (parts->contains(key) || !before.FollowsSeries(key)) continue;
-    if (const Component* const instance = after.Derive(key)) parts->emplace(key, *instance);
+Component FrameFor(const Meeting& next, const Meeting& stored) {
+  Component frame = stored.parts().empty() ? NewCalendar() : stored.frame();
+  std::set<std::string_view> known;
+  for (const Component& zone : stored.frame().components) known.insert(zone.Value("TZID"));
+  for (const Component& zone : next.frame().components) {
+    if (zone.name == "VTIMEZONE" && known.insert(zone.Value("TZID")).second) frame.components.push_back(zone);
   }
+  return frame;
 }
 
 }  // namespace vobject::itip

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "vobject/component.h"
+#include "vobject/itip/repetition.h"
 #include "vobject/schedule.h"
 #include "vobject/time/zones.h"
 
@@ -30,10 +31,20 @@ inline constexpr std::string_view kDeclined = "DECLINED";
 inline constexpr std::string_view kReceivedParameter = "X-POSTHORN-RECEIVED";
 // On ORGANIZER, this is the DTSTAMP of the last message that the calendar's owner has sent.
 inline constexpr std::string_view kSentParameter = "X-POSTHORN-SENT";
-// On ORGANIZER, this is another address from which the organizer's mail comes.
+// On ORGANIZER or ATTENDEE, this is another sender of that person's mail, as IncomingContext::author names it.
 inline constexpr std::string_view kAuthorParameter = "X-POSTHORN-FROM";
 // On ORGANIZER, this is the id of the account here that had the address when the last REQUEST was applied.
 inline constexpr std::string_view kAccountParameter = "X-POSTHORN-ACCOUNT";
+// On ORGANIZER, this is another sender whose mail has brought the meeting. That one may merely have forwarded it.
+inline constexpr std::string_view kIntroducerParameter = "X-POSTHORN-BROUGHT-BY";
+// On ATTENDEE, this is the DTSTAMP of the last proposal that the organizer has refused.
+inline constexpr std::string_view kRefusedParameter = "X-POSTHORN-REFUSED";
+// On an ATTENDEE of the series, these are answers to dates that are deleted or moved: "20270308T090000Z/DECLINED ...".
+inline constexpr std::string_view kFormerAnswersParameter = "X-POSTHORN-ANSWERS";
+
+// The SEQUENCE at which the answers to a part were last reset. Messages carry this property, so that both sides know
+// whether an answer to an earlier version still counts.
+inline constexpr std::string_view kAskedProperty = "X-POSTHORN-ASKED";
 
 using AddressTest = std::function<bool(std::string_view address)>;
 
@@ -69,7 +80,11 @@ struct Version {
 // Returns the version of a message's component, or of the message that a stored component has come from.
 Version VersionOf(const Component& part);
 void SetSequence(std::int64_t sequence, Component* part);
+// Returns kAskedProperty, or `otherwise` if the part lacks it.
+std::int64_t AskedAt(const Component& part, std::int64_t otherwise);
 bool IsCancelled(const Component& part);
+// Says whether the part is a series of several dates.
+bool Repeats(const Component& part);
 // Removes the alarms, and the parameters that only the server and the owner's clients may see (RFC 6638 §7).
 void RemovePrivateParts(Component* part);
 
@@ -81,13 +96,30 @@ using Parts = std::map<InstanceKey, Component>;
 // Returns the VCALENDAR `frame` with these components.
 Component Join(Component frame, Parts parts);
 
-// A change of this makes the attendees' answers void (RFC 6638 §3.2.8).
+// The time of one date. Floating times are taken as UTC.
+struct Slot {
+  Time start;
+  Time end;
+  bool is_date = false;
+
+  // Writes its start or its end, as a date or in UTC.
+  std::string Format(Time time) const { return is_date ? FormatDate(Zone().ToLocal(time)) : FormatUtc(time); }
+  bool operator==(const Slot&) const = default;
+};
+
+// The reverse of Slot::Format(). Returns nothing if the two differ in type, or the end comes first.
+std::optional<Slot> ParseSlot(std::string_view start, std::string_view end);
+
+// A change of this makes the attendees' answers void (RFC 6638 §3.2.8), unless it only takes dates away.
 struct Times {
   std::optional<Time> start;
   std::optional<Time> end;
-  std::set<std::string> pattern;  // The RRULE without its end.
+  Repetition rule;
 
-  bool operator==(const Times&) const = default;
+  // Says whether `next` is the same, or has only dates that this has too.
+  bool Includes(const Times& next) const;
+  // The end of the rule does not count.
+  bool operator==(const Times& other) const;
 };
 
 // A change of this is sent to the attendees. EXDATE and the attendees themselves are compared separately.
@@ -95,7 +127,7 @@ struct Content {
   // A change of this needs a greater SEQUENCE (RFC 5546 §2.1.4).
   struct Essence {
     Times times;
-    std::string rule_end;
+    Repetition rule_end;  // The rule, if it has an end.
     std::set<Time> extra_dates;
     bool is_cancelled = false;
     std::string organizer;
@@ -104,6 +136,7 @@ struct Content {
   };
   Essence essence;
   std::vector<std::string> texts;
+  bool is_private = false;
 
   bool operator==(const Content&) const = default;
 };
@@ -128,14 +161,23 @@ class Meeting {
   const Component* At(InstanceKey key) const;
   // Returns the instance as the series alone describes it, or null if the series does not have it.
   const Component* Derive(InstanceKey key) const;
+  // Returns the part whose answers hold for a new version's part with that key and these times, or null.
+  const Component* FindUnmoved(InstanceKey key, const Times& times) const;
   // Says whether Derive() has returned null because its copies took too much memory. What was computed is then wrong.
   bool is_exhausted() const { return is_exhausted_; }
 
   // The component is one of this meeting's, or a copy.
   Content ContentOf(const Component& part) const;
   Times TimesOf(const Component& part) const;
+  std::optional<Slot> SlotOf(const Component& part) const;
+  // Keeps the part's zone where it can.
+  void MoveTo(const Slot& slot, Component* part) const;
+  // Says whether the part is an instance at the time that the series gives it.
+  bool HasUsualTime(InstanceKey key, const Component& part) const;
+  // Says whether neither the part nor the series is cancelled.
+  bool TakesPlace(const Component& part) const;
   std::set<Time> ExcludedDates() const;
-  // Says whether the override with that key differs from the series only in answers, alarms and the like.
+  // Says whether the override with that key differs from the series only in answers and in what is an attendee's own.
   bool FollowsSeries(InstanceKey key) const;
   // Says whether it is an event whose last instance has ended, or has no parts.
   bool IsOver(Time now) const;
@@ -148,19 +190,20 @@ class Meeting {
   };
 
   InstanceKey KeyOf(const Component& part) const;
+  std::optional<Instance> FindInSeries(InstanceKey key) const;
   std::set<Time> DatesOf(const Component& part, std::string_view property) const;
 
   Zones zones_;
   Component frame_;
   Parts parts_;
   std::optional<Property> organizer_;     // That of the first part that has one.
-  mutable std::optional<Source> source_;  // Of Derive(), from its first call on.
+  mutable std::optional<Source> source_;  // Of FindInSeries(), from its first call on.
   mutable Parts derived_;
+  mutable std::map<std::optional<Time>, InstanceKey> keys_by_start_;  // Of the overrides, once one was looked for.
   mutable bool is_exhausted_ = false;
 };
 
-// An override that only holds an answer is unknown to whoever sends a new version of the series. This adds such
-// overrides of `before` to `parts`, as the series of `after` describes them, unless the series has been moved.
-void KeepAnsweredInstances(const Meeting& before, const Meeting& after, Parts* parts);
+// Returns the frame of `stored` with the further zones of `next`. The stored parts that stay may need their own.
+Component FrameFor(const Meeting& next, const Meeting& stored);
 
 }  // namespace vobject::itip

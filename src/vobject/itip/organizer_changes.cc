@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "vobject/itip/answers.h"
 #include "vobject/itip/changes.h"
 
 namespace vobject::itip {
@@ -42,7 +43,7 @@ class OrganizerChange {
   base::Result<Plan> Run() {
     // If the client sends the mail itself, SEQUENCE and the answers are its own to keep.
     if (!HasGuests(before_) && !HasGuests(after_)) return Plan();
-    if (context_.keeps_answers) KeepAnsweredInstances(before_, after_, &parts_);
+    KeepAnswers(before_, after_, context_, &parts_);
     for (auto& [key, part] : parts_) Revise(key, &part);
     for (const InstanceKey key : AffectedKeys()) Compare(key);
     std::map<Letter, std::vector<std::string>> letters;
@@ -73,23 +74,17 @@ class OrganizerChange {
   }
 
  private:
-  bool IsGuest(std::string_view address, const Property& attendee) const {
-    return !address.empty() && IsScheduledByServer(attendee) && !context_.is_own(address);
-  }
-
   bool HasGuests(const Meeting& meeting) const {
     return std::ranges::any_of(meeting.parts(), [this](const auto& keyed) {
       return std::ranges::any_of(AttendeesOf(keyed.second),
-                                 [this](const auto& one) { return IsGuest(one.first, *one.second); });
+                                 [this](const auto& one) { return IsGuest(one.first, *one.second, context_); });
     });
   }
 
   // Nobody attends what is cancelled, so setting STATUS:CANCELLED sends a CANCEL.
   Attendees GuestsOf(const Meeting& meeting, const Component* part) const {
-    const bool takes_place =
-        part != nullptr && !IsCancelled(*part) && !(meeting.series() != nullptr && IsCancelled(*meeting.series()));
-    Attendees guests = takes_place ? AttendeesOf(*part) : Attendees();
-    std::erase_if(guests, [this](const auto& one) { return !IsGuest(one.first, *one.second); });
+    Attendees guests = part != nullptr && meeting.TakesPlace(*part) ? AttendeesOf(*part) : Attendees();
+    std::erase_if(guests, [this](const auto& one) { return !IsGuest(one.first, *one.second, context_); });
     return guests;
   }
 
@@ -97,59 +92,48 @@ class OrganizerChange {
     return parts_.contains(key) ? &parts_.at(key) : after_.Derive(key);
   }
 
-  // An attendee's reply counts only if it has the stored SEQUENCE, so that may grow only with a change that is sent.
+  // Other servers drop an answer to an earlier SEQUENCE, so that may grow only with a change that is sent.
   void Revise(InstanceKey key, Component* part) {
     const Component* const old = before_.At(key);
+    const Component* const unmoved = before_.FindUnmoved(key, after_.TimesOf(*part));
     std::int64_t sequence = context_.floor.value_or(Version()).sequence;
     bool has_changed = old == nullptr;
     if (old != nullptr) {
       const Content was = before_.ContentOf(*old);
       const Content is = after_.ContentOf(*part);
       const std::int64_t stored = VersionOf(*old).sequence;
-      sequence =
-          std::max({sequence, stored + (was.essence != is.essence ? 1 : 0), key == kSeries ? SequenceToRestore() : 0});
-      has_changed = was != is || sequence != stored;
-      ReviseAnswers(*old, was.essence.times != is.essence.times, part);
+      const bool is_same = was.essence == is.essence;
+      sequence = std::max({sequence, stored + (is_same ? 0 : 1), key == kSeries ? SequenceToRestore() : 0});
+      has_changed = sequence != stored || was != is;
+    } else if (key != kSeries) {
+      if (parts_.contains(kSeries)) sequence = VersionOf(parts_.at(kSeries)).sequence;
+      if (unmoved != nullptr) sequence = std::max(sequence, VersionOf(*unmoved).sequence);
     }
     if (has_changed) changed_.insert(key);
-    SetSequence(has_changed ? std::max(sequence, VersionOf(*part).sequence) : sequence, part);
+    if (has_changed) sequence = std::max(sequence, VersionOf(*part).sequence);
+    SetSequence(sequence, part);
+    const bool keeps_answers = unmoved != nullptr && before_.TakesPlace(*unmoved);
+    const std::int64_t asked = keeps_answers ? AskedAt(*unmoved, VersionOf(*unmoved).sequence) : sequence;
+    if (sequence == 0) return part->Remove(kAskedProperty);
+    part->Set(kAskedProperty, std::to_string(asked));
   }
 
   // Only a new version of the series can undo the move or the cancellation of an instance. Returns 0 if none is undone.
   std::int64_t SequenceToRestore() const {
     const std::int64_t next = VersionOf(*before_.series()).sequence + 1;
-    std::int64_t sequence = std::ranges::includes(after_.ExcludedDates(), before_.ExcludedDates()) ? 0 : next;
+    const std::set<Time> excluded = after_.ExcludedDates();
+    // Clients drop an EXDATE that excludes nothing, or write it as a cancelled override.
+    const auto returns = [&](Time date) {
+      const Component* const part =
+          excluded.contains(date) || before_.parts().contains(date) ? nullptr : NewPartAt(date);
+      return part != nullptr && !IsCancelled(*part);
+    };
+    std::int64_t sequence = std::ranges::any_of(before_.ExcludedDates(), returns) ? next : 0;
     for (const auto& [key, old] : before_.parts()) {
       if (parts_.contains(key) || after_.Derive(key) == nullptr || before_.FollowsSeries(key)) continue;
       sequence = std::max({sequence, next, VersionOf(old).sequence + 1});
     }
     return sequence;
-  }
-
-  void ReviseAnswers(const Component& old, bool is_moved, Component* part) const {
-    const Attendees stored = AttendeesOf(old);
-    if (context_.keeps_answers) KeepMembers(stored, part);
-    for (Property* const attendee : part->FindAll("ATTENDEE")) {
-      const std::string address = AddressOf(attendee);
-      const auto was = stored.find(address);
-      // A member of a list is no guest, but answers like one.
-      const bool answers = IsGuest(address, *attendee) || attendee->FindParameter("MEMBER") != nullptr;
-      if (!answers || was == stored.end()) continue;
-      CopyParameter(kReceivedParameter, was->second, attendee);
-      CopyParameter("SCHEDULE-STATUS", was->second, attendee);
-      if (context_.keeps_answers) CopyParameter("PARTSTAT", was->second, attendee);
-      if (is_moved) attendee->SetParameter("PARTSTAT", kNeedsAction);
-    }
-  }
-
-  // The members of an invited list become attendees when they answer.
-  static void KeepMembers(const Attendees& stored, Component* part) {
-    const Attendees sent = AttendeesOf(*part);
-    for (const auto& [address, attendee] : stored) {
-      const bool is_on_list = sent.contains(AddressOfUri(attendee->ParameterValue("MEMBER")));
-      if (is_on_list && !IsScheduledByServer(*attendee) && !sent.contains(address))
-        part->properties.push_back(*attendee);
-    }
   }
 
   Keys AffectedKeys() const {
@@ -178,6 +162,14 @@ class OrganizerChange {
     }
   }
 
+  // The stored answer stays until another one comes, so only the message shows that the client has reset it.
+  bool IsAskedAgain(InstanceKey key, const Property& attendee) const {
+    if (!attendee.HasParameter("SCHEDULE-FORCE-SEND", "REQUEST") || !after_.parts().contains(key)) return false;
+    const std::vector<const Property*> written = after_.parts().at(key).FindAll("ATTENDEE");
+    const auto line = std::ranges::find(written, attendee.value, &Property::value);
+    return line != written.end() && AnswerOf(**line) == kNeedsAction;
+  }
+
   Outgoing MakeRequest(const Letter& letter) const {
     Parts sent;
     for (const auto& [key, part] : parts_) {
@@ -193,6 +185,7 @@ class OrganizerChange {
     // Outlook and Google offer no buttons without RSVP.
     for (auto& [key, part] : sent) {
       for (Property* const attendee : part.FindAll("ATTENDEE")) {
+        if (IsAskedAgain(key, *attendee)) attendee->SetParameter("PARTSTAT", kNeedsAction);
         if (attendee->FindParameter("RSVP") == nullptr && AnswerOf(*attendee) == kNeedsAction)
           attendee->SetParameter("RSVP", "TRUE");
       }

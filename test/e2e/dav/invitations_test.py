@@ -12,6 +12,7 @@ import re
 import smtplib
 import sys
 import typing
+import urllib.parse
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from dav.dav_case import DavCase
@@ -51,8 +52,8 @@ def meeting(uid: str, *guests: str, organizer: str = ALICE, hour: int = 9, more:
     return event(uid, f"ORGANIZER:mailto:{organizer}", *attendees, *more, summary=uid, start=f"{DAY}T{hour:02}0000Z")
 
 
-def from_pat(uid: str, *more: str, method: str = "REQUEST", sequence: int = 0) -> str:
-    return google(method, PAT, ALICE, f"{uid} {method} {sequence}", f"UID:{uid}", f"DTSTAMP:2027010{sequence + 1}T000000Z",
+def from_pat(uid: str, *more: str, method: str = "REQUEST", sequence: int = 0, sender: str = PAT) -> str:
+    return google(method, sender, ALICE, f"{uid} {method} {sequence}", f"UID:{uid}", f"DTSTAMP:2027010{sequence + 1}T000000Z",
                   f"SEQUENCE:{sequence}",
                   f"DTSTART:{DAY}T{9 + sequence:02}0000Z", "DURATION:PT1H", f"ORGANIZER;CN=Pat:mailto:{PAT}",
                   f"ATTENDEE;RSVP=TRUE:mailto:{ALICE}", *more)
@@ -113,9 +114,10 @@ class InvitationCase(DavCase):
     def receive(self, text: str, server: str = FAR_SERVER, times: int = 1) -> str:
         return self.note(self.hand_in(text, server), ALICE, times)
 
-    def click(self, subject: str, action: str, client: DavClient | None = None, calendar: str = CALENDAR) -> Json:
+    def click(self, subject: str, action: str, client: DavClient | None = None, calendar: str = CALENDAR, **more: str) -> Json:
         (mail,) = (mail for mail in self.mails(ALICE).values() if mail["Subject"] == subject)
-        response = (client or self.alice).http("POST", f"{calendar}?invitation={action}", mail.as_bytes(), Content_Type="message/rfc822")
+        query = urllib.parse.urlencode({"invitation": action, **more})
+        response = (client or self.alice).http("POST", f"{calendar}?{query}", mail.as_bytes(), Content_Type="message/rfc822")
         return typing.cast(Json, response.json()) if response.status == 200 else {"status": response.status}
 
     def trust_pat(self) -> None:
@@ -222,6 +224,19 @@ class ColleaguesTest(InvitationCase):
             self.assertEqual(self.note(f"Accepted: {uid}", TEAM), "answered accepted")
         self.assertNotIn("Cancelled: copied", self.subjects_of(BOB))
 
+    def test_an_update_leaves_a_guests_private_meeting_private(self) -> None:
+        self.start_site()
+        self.alice.store(CALENDAR + "warning.ics", meeting("plan", BOB, more=("LOCATION:Personnel",)))
+        self.note("Invitation: plan", BOB)
+        path, content = find(self.bob, "plan")
+        self.bob.store(path, content.replace(b"SUMMARY:", b"CLASS:PRIVATE\r\nSUMMARY:"))
+        self.posthorn("calendar", "share", BOB, "default", CAROL, "read")
+        self.alice.store(CALENDAR + "warning.ics", meeting("plan", BOB, hour=11, more=("LOCATION:Personnel",)))
+        self.assertEqual(self.note("Updated invitation: plan", BOB), "updated")
+        (shared,) = (one for one in self.carol.collections() if "~" in one)
+        (seen,) = self.carol.objects(shared).values()
+        self.assertEqual((b"T110000Z" in seen, b"Personnel" in seen), (True, False))
+
     def test_an_import_invites_nobody(self) -> None:
         self.start_site()
         self.posthorn("calendar", "import", ALICE, self.file("old.ics", meeting("imported", BOB)))
@@ -319,6 +334,51 @@ class OutsideTest(InvitationCase):
         self.assertEqual(self.receive(outlook("CANCEL", PAT, ALICE, "Canceled: Review", *users, "DTSTAMP:20270102T000000Z", "SEQUENCE:1",
                                               f"RECURRENCE-ID;TZID={WINDOWS_ZONE}:{NEXT_WEEK}T100000")), "cancelled")
         self.assertEqual(unfolded(self.alice.get(taken["href"])).count("STATUS:CANCELLED"), 1)
+
+    def test_an_imported_meeting_gets_its_organizer_by_a_click(self) -> None:
+        self.start_site()
+        self.posthorn("calendar", "import", ALICE, self.file("published.ics", event("plan", start=f"{DAY}T090000Z")))
+        self.assertIn("without an organizer", self.receive(from_pat("plan", sequence=1)))
+        shown = self.click("plan REQUEST 1", "show")
+        self.assertEqual((shown["state"], shown["doubt"], shown["sender"], shown["organizer"]), ("refused", "no_organizer", PAT, None))
+        self.assertEqual(self.click("plan REQUEST 1", "accepted")["state"], "refused")
+        self.assertEqual(self.click("plan REQUEST 1", "apply")["effect"], "updated")
+        self.assertEqual(self.receive(from_pat("plan", sequence=2)), "updated")
+
+    def test_a_service_changes_its_meeting_once_a_click_has_named_it(self) -> None:
+        self.start_site()
+        cloud, other = "cloud@far.test", "other@far.test"
+        self.assertIn("not the organizer", self.receive(from_pat("plan", sender=cloud)))
+        for _ in range(2):
+            self.assertEqual(self.click("plan REQUEST 0", "accepted")["sent"], [{"method": "REPLY", "to": [PAT]}])
+        self.receive(from_pat("plan", method="CANCEL", sequence=1, sender=other))
+        self.assertEqual(self.click("plan CANCEL 1", "apply")["state"], "refused")
+        self.assertEqual(self.click("plan CANCEL 1", "apply", sender=cloud), {"status": 400})
+        self.assertIn("not the organizer", self.receive(from_pat("plan", sequence=2, sender=cloud)))
+        self.assertEqual(self.click("plan REQUEST 2", "show")["doubt"], "other_sender")
+        self.assertEqual(self.click("plan REQUEST 2", "apply", sender=cloud)["effect"], "updated")
+        self.assertEqual(self.receive(from_pat("plan", method="CANCEL", sequence=3, sender=cloud)), "cancelled")
+
+    def test_a_proposal_is_refused_or_taken_by_a_click(self) -> None:
+        self.start_site()
+        self.alice.store(CALENDAR + "plan.ics", meeting("plan", BOB, PAT))
+        self.note("Invitation: plan", BOB)
+        query = f"?invitation=declined&uid=plan&start={DAY}T160000Z&end={DAY}T170000Z"
+        proposed = self.bob.http("POST", CALENDAR + query, b"", Content_Type="message/rfc822").json()
+        self.assertEqual(proposed["sent"], [{"method": "COUNTER", "to": [ALICE]}])
+        self.assertEqual(self.note("New time proposed: plan", ALICE), "proposed another time, and answered declined")
+        self.assertEqual([len(self.click("New time proposed: plan", "refuse")["sent"]) for _ in range(2)], [1, 0])
+        self.assertIn("refused the proposed time", self.note("New time declined: plan", BOB))
+        self.assertEqual(self.click("New time proposed: plan", "take")["effect"], "no_proposal")
+
+        self.receive(outlook("COUNTER", PAT, ALICE, "Later", "UID:plan", "DTSTAMP:20270102T000000Z", f"DTSTART:{DAY}T140000Z",
+                             f"DTEND:{DAY}T150000Z", f"ATTENDEE;PARTSTAT=TENTATIVE:mailto:{PAT}"))
+        stored = find(self.alice, "plan")[1]
+        self.assertEqual((answers_of(PAT, stored), f"DTSTART:{DAY}T090000Z" in unfolded(stored)), (["TENTATIVE"], True))
+        self.assertEqual(self.click("Later", "show")["proposal"]["start"], f"{DAY}T140000Z")
+        self.assertEqual(self.click("Later", "take")["proposal"]["state"], "taken")
+        self.note("Updated invitation: plan", BOB)
+        self.assertIn(f"DTSTART:{DAY}T140000Z", unfolded(find(self.bob, "plan")[1]))
 
     def test_an_invitation_that_comes_twice_late_or_after_a_deletion_changes_nothing(self) -> None:
         self.start_site()
@@ -449,6 +509,15 @@ class RoomTest(InvitationCase):
         self.assertEqual(sees_room(), (True, True))
         self.posthorn("calendar", "add-room", ROOM, "--domain", "example.test")
         self.assertEqual(sees_room(), (False, False))
+
+    def test_guests_learn_that_the_room_has_declined(self) -> None:
+        self.start_site()
+        self.posthorn("calendar", "add-room", ROOM)
+        self.bob.store(CALENDAR + "one.ics", meeting("one", ROOM, organizer=BOB))
+        self.note("Accepted: one", BOB)
+        self.alice.store(CALENDAR + "two.ics", meeting("two", CAROL, ROOM))
+        self.note("Updated invitation: two", CAROL)
+        self.assertEqual(answers_of(ROOM, find(self.carol, "two")[1]), ["DECLINED"])
 
     def test_a_room_books_only_the_times_of_a_private_meeting(self) -> None:
         self.start_site()

@@ -230,11 +230,16 @@ export function raiseSequence(event: Component, above = sequenceOf(event)): void
 
 /**
  * Equal for two versions of an object that differ only in what the server changes when it schedules: the answers of
- * others, time stamps, and the organizer of a meeting in another's calendar.
+ * others, time stamps, its own notes, and the organizer of a meeting in another's calendar.
  */
 export function essenceOf([name, properties, children]: Component): string {
+  const isKept = ([its]: [string, ...unknown[]]) => !its.startsWith("x-posthorn-");
   const lines = properties
+    .filter(isKept)
     .filter(([its]) => !["dtstamp", "last-modified", "sequence", "request-status", "organizer"].includes(its))
-    .map((one) => canonical(one[2] === "cal-address" ? [one[0], emailOf(one)] : one));
+    .map((one) => {
+      const parameters = Object.fromEntries(Object.entries(one[1]).filter(isKept));
+      return canonical(one[2] === "cal-address" ? [one[0], emailOf(one)] : [one[0], parameters, ...one.slice(2)]);
+    });
   return `${name}(${[...lines, ...children.map(essenceOf)].sort().join()})`;
 }

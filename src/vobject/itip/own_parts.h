@@ -1,0 +1,31 @@
+// What is an attendee's own in the copy of a meeting. One table decides both what the attendee's client may change, and
+// what survives the organizer's messages. These are pure functions. docs/reference/calendars.md, "Invitations"
+#pragma once
+
+#include <set>
+
+#include "vobject/itip/meeting.h"
+
+namespace vobject::itip {
+
+// Gives `part`, which the attendee's client has written, all that is the organizer's in `stored`.
+void KeepOrganizersParts(Component stored, const AddressTest& is_own, Component* part);
+// Gives `part`, which comes from the organizer, all that is the attendee's own in `stored`, except the answer.
+void KeepOwnParts(const Component& stored, Component* part);
+// The same for all parts of a new version. If any part of `stored` is private, one of `parts` will be.
+void KeepOwnParts(const Meeting& stored, Parts* parts);
+// Copies PARTSTAT and what goes with it.
+void CopyAnswer(const Property& from, Property* to);
+
+// ---- Dates that the attendee has deleted ----
+//
+// To the organizer they are declined, and the rules see them so too. Only the stored object has them as EXDATEs, each
+// with a parameter that holds the times and the version of its instance.
+
+std::set<Time> HiddenDates(const Meeting& stored);
+// Returns the meeting with a declined override in place of each.
+Meeting WithHiddenDates(const Meeting& stored, const AddressTest& is_own);
+// The reverse, for those of the dates that the owner declines. A cancelled one becomes an ordinary EXDATE.
+Component HideDates(const Meeting& meeting, const std::set<Time>& dates, const AddressTest& is_own);
+
+}  // namespace vobject::itip
