@@ -109,8 +109,9 @@ Property NextOrganizer(const Meeting& sent, const Meeting& stored, const Incomin
   if (!context.organizer_account.empty()) organizer.SetParameter(kAccountParameter, context.organizer_account);
   if (context.author.empty() || context.is_authors(address)) return organizer;
   // Somebody who has merely forwarded an invitation gets no say in it unasked, and least of all in a colleague's.
-  const bool writes_for = !stored.parts().empty() || IsGoogleCalendar(address) ||
-                          mail::EqualsIgnoreCase(organizer.ParameterValue("SENT-BY"), "mailto:" + context.author);
+  const bool is_declared = IsGoogleCalendar(address) ||
+                           mail::EqualsIgnoreCase(organizer.ParameterValue("SENT-BY"), "mailto:" + context.author);
+  const bool writes_for = stored.parts().empty() ? is_declared : FindDoubt(sent, stored, context) == Doubt::kNone;
   const bool is_outside = !context.is_author_here && context.organizer_account.empty();
   if (context.consent == Consent::kNamed || (is_outside && writes_for)) {
     organizer.SetParameter(kAuthorParameter, context.author);

@@ -172,7 +172,9 @@ TEST_F(Invitations, AServiceThatHasBroughtAMeetingChangesItAfterAClick) {
   EXPECT_EQ(dan_.applied().doubt, Doubt::kOtherSender);
   EXPECT_EQ(dan_.Receive(FromOrganizer("CANCEL", "ann", 2), "eve@a.test", Consent::kApply), kNotOrganizer);
   EXPECT_EQ(dan_.Receive(FromOrganizer("REQUEST", "ann", 2), "cloud@a.test", Consent::kApply), "updated");
-  EXPECT_EQ(dan_.Receive(FromOrganizer("CANCEL", "ann", 3), "cloud@a.test"), "cancelled");
+  EXPECT_EQ(dan_.Receive(FromOrganizer("REQUEST", "ann", 3), "cloud@a.test"), kNotOrganizer);
+  EXPECT_EQ(dan_.Receive(FromOrganizer("REQUEST", "ann", 3), "cloud@a.test", Consent::kNamed), "updated");
+  EXPECT_EQ(dan_.Receive(FromOrganizer("CANCEL", "ann", 4), "cloud@a.test"), "cancelled");
 }
 
 TEST_F(Invitations, ANamedSenderIsRememberedOnlyForThatOrganizer) {
