@@ -124,9 +124,14 @@ void KeepOwnParts(const Component& stored, Component* part) {
 
 void KeepOwnParts(const Meeting& stored, Parts* parts) {
   if (stored.parts().empty()) return;
+  // A sender can have one huge property copied into thousands of new dates. An object of this size is never stored.
+  constexpr std::size_t kCopiedBytesMax = 8 * kObjectBytesMax;
+  std::size_t bytes = 0;
   for (auto& [key, part] : *parts) {
     const Component* const old = stored.At(key);
     KeepOwnParts(old != nullptr ? *old : stored.parts().begin()->second, &part);
+    bytes += Write(part).size();
+    if (bytes > kCopiedBytesMax) break;
   }
   // One private instance hides the whole object from colleagues, and may be gone with this version.
   const auto is_private = [](const auto& keyed) { return HasPrivateClass(keyed.second); };

@@ -46,6 +46,15 @@ TEST_F(Invitations, AMeetingStaysPrivateWhenItsPrivateDateIsGone) {
   EXPECT_TRUE(HasPrivateClass(*bob_.stored().series()));
 }
 
+TEST(OwnParts, AreNotCopiedWithoutBounds) {
+  const Meeting stored = MeetingOf(PartText(kSecond, "bob", "X-HUGE:" + std::string(kObjectBytesMax / 2, 'x')));
+  Parts parts;
+  for (int day = 0; day < 100; ++day) parts[InstantAt("20280101T090000Z") + std::chrono::days(day)].name = "VEVENT";
+  KeepOwnParts(stored, &parts);
+  EXPECT_NE(parts.begin()->second.Find("X-HUGE"), nullptr);
+  EXPECT_EQ(parts.rbegin()->second.Find("X-HUGE"), nullptr);
+}
+
 TEST_F(Invitations, AGuestSetsNoAnswerOfAnother) {
   bob_.Edit(kSeries, [](Component* part) { part->FindAll("ATTENDEE").back()->SetParameter("PARTSTAT", kAccepted); });
   EXPECT_EQ(bob_.AnswerOf("cat"), kNeedsAction);
