@@ -56,6 +56,14 @@ TEST_F(AnsweredInvitations, StayOnADateThatItsSeriesLeavesBehind) {
   EXPECT_EQ(AgreedByBoth(InstantAt("20270308T140000Z")), "DECLINED ACCEPTED");
 }
 
+TEST_F(AnsweredInvitations, StayOnAMovedDateThatGetsTheKeyOfAnother) {
+  PutAndTell(PartText(kWeekly, "bob cat") + PartText(kSecondMoved, "bob cat"));
+  AnswerAndTell(&bob_, kTentative, second_);
+  PutAndTell(PartText("DTSTART:20270308T090000Z|DURATION:PT1H|RRULE:FREQ=WEEKLY", "bob cat") +
+             PartText("RECURRENCE-ID:20270315T090000Z|DTSTART:20270308T140000Z|DURATION:PT1H", "bob cat"));
+  EXPECT_EQ(AgreedByBoth(InstantAt("20270315T090000Z")), "TENTATIVE NEEDS-ACTION");
+}
+
 TEST_F(AnsweredInvitations, ReturnWithADateThatWasDeletedOrMoved) {
   const std::string series = PartText(kWeekly, kBothAccept);
   const std::string deleted = PartText(kWeekly, kBothAccept, "SUMMARY:Plan|EXDATE:20270308T090000Z");

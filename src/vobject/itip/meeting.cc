@@ -229,17 +229,22 @@ const Component* Meeting::Derive(InstanceKey key) const {
 
 const Component* Meeting::FindUnmoved(InstanceKey key, const Times& times) const {
   const Component* old = At(key);
+  if (old != nullptr && TimesOf(*old).Includes(times)) return old;
   // A series that moves gives new keys also to the dates that stay where they are.
-  if (old == nullptr && key != kSeries && times.start) {
+  if (key != kSeries && times.start) {
     if (keys_by_start_.empty()) {
       for (const auto& [own_key, part] : parts_) {
         if (own_key != kSeries) keys_by_start_.emplace(TimesOf(part).start, own_key);
       }
     }
     const auto found = keys_by_start_.find(times.start);
-    old = At(found != keys_by_start_.end() ? found->second : times.start);
+    const InstanceKey former = found != keys_by_start_.end() ? found->second : times.start;
+    // A date that is moved to the usual time of another date must not get that one's answers.
+    if (old != nullptr && former == times.start) return nullptr;
+    old = At(former);
+    if (old != nullptr && TimesOf(*old).Includes(times)) return old;
   }
-  return old != nullptr && TimesOf(*old).Includes(times) ? old : nullptr;
+  return nullptr;
 }
 
 Content Meeting::ContentOf(const Component& part) const {
