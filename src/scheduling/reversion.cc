@@ -9,6 +9,7 @@
 
 #include "scheduling/own_calendars.h"
 #include "scheduling/writes.h"
+#include "vobject/object.h"
 
 namespace scheduling {
 namespace {
@@ -57,8 +58,7 @@ Task<Result<Reversion>> RevertEvent(const World* world, Located at, std::string 
   itip::Parts parts = earlier.parts();
   for (auto& [key, part] : parts) {
     TakePresentAnswers(present.At(key), is_over, &part);
-    const bool is_public = part.Find("CLASS") == nullptr || part.Has("CLASS", "PUBLIC");
-    if (is_public && at.object->summary.is_private) part.Set("CLASS", "PRIVATE");
+    if (!vobject::HasPrivateClass(part) && at.object->summary.is_private) part.Set("CLASS", "PRIVATE");
   }
   if (parts != earlier.parts()) bytes = vobject::Write(itip::Join(earlier.frame(), std::move(parts)));
   auto object = vobject::ReadCalendarObject(bytes);

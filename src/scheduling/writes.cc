@@ -155,8 +155,7 @@ class CalendarWrite {
     if (calendar_.components.size() > sent.frame().components.size() + sent.parts().size()) KeepFormerZones();
     // The mail does not know that the guest has made the meeting private.
     for (vobject::Component& part : calendar_.components) {
-      const bool is_public =
-          vobject::IsEventOrTask(part) && (part.Find("CLASS") == nullptr || part.Has("CLASS", "PUBLIC"));
+      const bool is_public = vobject::IsEventOrTask(part) && !vobject::HasPrivateClass(part);
       if (is_public && former.object->summary.is_private) part.Set("CLASS", "PRIVATE");
     }
   }
