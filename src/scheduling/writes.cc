@@ -12,6 +12,7 @@
 #include "scheduling/room_privacy.h"
 #include "scheduling/roster.h"
 #include "scheduling/sending.h"
+#include "vobject/itip/own_parts.h"
 
 namespace scheduling {
 namespace {
@@ -145,27 +146,36 @@ class CalendarWrite {
     if (former.calendar->mailbox().id != write_.calendar->mailbox().id)
       transaction_.edits.push_back({.index = former.calendar});
     transaction_.edits.back().deletes.push_back(former.object->name);
-    if (!ReplacesGuestsCopy()) return;
-    // A guest's client that answers a mail knows only the instances in that mail, and must not decline the others.
-    const itip::Meeting sent(calendar_);
-    const std::set<vobject::Time> excluded = sent.ExcludedDates();
-    for (const auto& [key, part] : before_.parts()) {
-      if (!sent.parts().contains(key) && !(key && excluded.contains(*key))) calendar_.components.push_back(part);
-    }
-    if (calendar_.components.size() > sent.frame().components.size() + sent.parts().size()) KeepFormerZones();
-    // The mail does not know that the guest has made the meeting private.
-    for (vobject::Component& part : calendar_.components) {
-      const bool is_public = vobject::IsEventOrTask(part) && !vobject::HasPrivateClass(part);
-      if (is_public && former.object->summary.is_private) part.Set("CLASS", "PRIVATE");
-    }
+    if (ReplacesGuestsCopy()) CompleteGuestsCopy();
   }
 
-  void KeepFormerZones() {
-    for (const vobject::Component& zone : before_.frame().components) {
-      const auto is_same = [&zone](const vobject::Component& one) { return one.Value("TZID") == zone.Value("TZID"); };
-      if (zone.name == "VTIMEZONE" && std::ranges::none_of(calendar_.components, is_same))
-        calendar_.components.insert(calendar_.components.begin(), zone);
+  // A guest's client that answers a mail knows only the instances in that mail, and must not decline the others.
+  void CompleteGuestsCopy() {
+    const itip::Meeting sent(calendar_);
+    itip::Parts parts = sent.parts();
+    // A copy that the client has synchronized has this parameter, and its own parts are the guest's latest.
+    if (itip::StampOf(sent.organizer(), itip::kReceivedParameter) == vobject::kDistantPast) AddOwnParts(sent, &parts);
+    const std::set<vobject::Time> excluded = sent.ExcludedDates();
+    for (const auto& [key, part] : before_.parts()) {
+      if (!(key && excluded.contains(*key))) parts.emplace(key, part);
     }
+    // The client may not know yet that the guest has made the meeting private.
+    for (auto& [key, part] : parts) {
+      if (!vobject::HasPrivateClass(part) && write_.former.object->summary.is_private) part.Set("CLASS", "PRIVATE");
+    }
+    if (parts != sent.parts()) calendar_ = itip::Join(itip::FrameFor(sent, before_), std::move(parts));
+  }
+
+  // A mail has neither the guest's own parts nor the dates that the guest has deleted.
+  void AddOwnParts(const itip::Meeting& sent, itip::Parts* parts) const {
+    itip::KeepOwnParts(before_, parts);
+    // A client may add a reminder with the answer.
+    for (auto& [key, part] : *parts) {
+      if (part.components.empty()) part.components = sent.parts().at(key).components;
+    }
+    if (sent.series() == nullptr || itip::HiddenDates(before_).empty()) return;
+    for (const vobject::Property* const dates : before_.series()->FindAll("EXDATE"))
+      parts->at(itip::kSeries).properties.push_back(*dates);
   }
 
   Task<Result<>> CommitPut() {

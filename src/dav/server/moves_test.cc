@@ -152,6 +152,17 @@ TEST_F(DavMoves, AnAnswerBeforeASyncLeavesTheMeetingPrivate) {
   EXPECT_THAT(Get(DefaultOf(bob_), "m.ics"), testing::HasSubstr("CLASS:PRIVATE"));
 }
 
+TEST_F(DavMoves, AnAnswerBeforeASyncKeepsNewerTextsAlarmsAndDeletedDates) {
+  const std::string invitation = With(Weekly("pat@far.test", "bob@example.test"), "RRULE", "LOCATION:Hall\r\nRRULE");
+  Put(DefaultOf(bob_), "mailed.ics", invitation);
+  const std::string own =
+      "EXDATE:20270111T090000Z\r\nBEGIN:VALARM\r\nACTION:AUDIO\r\nTRIGGER:-PT5M\r\nEND:VALARM\r\nEND:VEVENT";
+  EXPECT_EQ(Send("PUT", calendar_ + "mailed.ics", With(invitation, "END:VEVENT", own)).status, 204u);
+  EXPECT_EQ(Send("PUT", own_, Weekly("pat@far.test", "bob@example.test", "ACCEPTED")).status, 201u);
+  for (const char* const kept : {"PARTSTAT=ACCEPTED", "LOCATION:Hall", "TRIGGER:-PT5M", "EXDATE"})
+    EXPECT_THAT(Get(DefaultOf(bob_), "m.ics"), testing::HasSubstr(kept));
+}
+
 TEST_F(DavMoves, AnAnswerBeforeASyncUndoesNoCancellation) {
   const std::string answer = Weekly("pat@far.test", "bob@example.test", "ACCEPTED");
   Put(DefaultOf(bob_), "mailed.ics",
