@@ -25,11 +25,11 @@ struct Provenance {
 struct Click {
   enum class Action { kShow, kApply, kAnswer, kTakeProposal, kRefuseProposal };
 
-  // It gets a new meeting. If another calendar of its account has the meeting, the call fails with kExists.
+  // This calendar gets a new meeting. If another one of its account has the meeting, the call fails with kExists.
   collections::IndexPtr calendar;
   Action action = Action::kShow;
   bool names_author = false;
-  // Without keys it is for what the message is about. A refusal takes only its comment.
+  // An answer without keys is for what the message is about. A refusal takes only its comment.
   vobject::itip::Answer answer{};
   std::string client_ip{};
   std::string user{};  // The address.
@@ -61,7 +61,7 @@ class Reception {
  public:
   // Reads the start of a message. Errors: kNotFound (it has no calendar part), and those of ReadIncoming().
   static base::Result<Reception> Read(const World* world, std::string_view message);
-  // For a click on a stored meeting. The message has that UID, and no method and no parts.
+  // Serves a click on a stored meeting. The message has that UID, and no method and no parts.
   static Reception WithoutMail(const World* world, std::string uid);
 
   const std::string& author() const { return author_; }

@@ -89,8 +89,8 @@ class AnswerKeeping {
     }
   }
 
-  // For a date that is new, moved or revived, or has just gained this attendee. The attendee's server may have lost
-  // the date, and can then trust only a decline or the answer to the series.
+  // Returns the answer for a date that is new, moved or revived, or has just gained this attendee. The attendee's
+  // server may have lost the date, and can then trust only a decline or the answer to the series.
   std::string AnswerOnReturn(InstanceKey key, const std::string& address, const Answers& given,
                              bool has_usual_time) const {
     const std::string usual = has_usual_time ? AnswerAmong(usual_, address, kNeedsAction) : std::string(kNeedsAction);

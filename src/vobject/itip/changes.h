@@ -83,7 +83,7 @@ struct Proposal {
   Time stamp;
 };
 
-// For an open proposal. The first moves the date, and the second sends a DECLINECOUNTER. Both plans have a calendar.
+// The proposal must be open. Taking moves the date, and a refusal sends a DECLINECOUNTER. Both plans have a calendar.
 // Errors: kLimit.
 base::Result<Plan> PlanTaking(const Meeting& stored, const Proposal& proposal, const ChangeContext& context);
 Plan PlanRefusal(const Meeting& stored, const Proposal& proposal, std::string_view comment,

@@ -44,7 +44,7 @@ struct IncomingContext {
   std::string organizer_account{};    // See kAccountParameter. Empty: the organizer is not here.
   std::optional<Version> floor = {};  // See Plan::floor.
   Consent consent = Consent::kNone;
-  bool is_room = false;  // It answers whenever it is asked.
+  bool is_room = false;  // A room answers whenever it is asked.
 };
 
 // What a message does, or why it does nothing.
@@ -92,7 +92,7 @@ struct Applied {
   std::string note;                        // The same as a short clause.
   std::optional<Component> calendar = {};  // The object to store. It has not been validated.
   std::optional<Version> floor = {};       // To be remembered, for a CANCEL that has overtaken its REQUEST.
-  // It is set only after a click, and only if the message changes the calendar with Consent::kNamed.
+  // The doubt is set only after a click, and only if the message changes the calendar with Consent::kNamed.
   Doubt doubt = Doubt::kNone;
   std::optional<Proposal> proposal = {};
 

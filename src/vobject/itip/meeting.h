@@ -107,7 +107,7 @@ struct Slot {
   bool operator==(const Slot&) const = default;
 };
 
-// The reverse of Slot::Format(). Returns nothing if the two differ in type, or the end comes first.
+// Reads what Slot::Format() writes. Returns nothing if the two differ in type, or the end comes first.
 std::optional<Slot> ParseSlot(std::string_view start, std::string_view end);
 
 // A change of this makes the attendees' answers void (RFC 6638 §3.2.8), unless it only takes dates away.

@@ -13,7 +13,7 @@
 namespace vobject::itip {
 namespace {
 
-// On an EXDATE: "SEQUENCE DTSTAMP START END".
+// On an EXDATE, this parameter holds "SEQUENCE DTSTAMP START END" of the date that the attendee has deleted.
 constexpr std::string_view kHiddenParameter = "X-POSTHORN-HIDDEN";
 
 enum class Owner {

@@ -12,7 +12,7 @@ namespace vobject::itip {
 void KeepOrganizersParts(Component stored, const AddressTest& is_own, Component* part);
 // Gives `part`, which comes from the organizer, all that is the attendee's own in `stored`, except the answer.
 void KeepOwnParts(const Component& stored, Component* part);
-// The same for all parts of a new version. If any part of `stored` is private, one of `parts` will be.
+// Does the same for all parts of a new version. If any part of `stored` is private, one of `parts` will be.
 void KeepOwnParts(const Meeting& stored, Parts* parts);
 // Copies PARTSTAT and what goes with it.
 void CopyAnswer(const Property& from, Property* to);
@@ -25,7 +25,7 @@ void CopyAnswer(const Property& from, Property* to);
 std::set<Time> HiddenDates(const Meeting& stored);
 // Returns the meeting with a declined override in place of each.
 Meeting WithHiddenDates(const Meeting& stored, const AddressTest& is_own);
-// The reverse, for those of the dates that the owner declines. A cancelled one becomes an ordinary EXDATE.
+// Hides those of the dates that the owner declines. A cancelled one becomes an ordinary EXDATE.
 Component HideDates(const Meeting& meeting, const std::set<Time>& dates, const AddressTest& is_own);
 
 }  // namespace vobject::itip

@@ -7,7 +7,7 @@ import { readWhen } from "./times";
 
 const CHECKED_DAYS = 366;
 
-/** Those of one year, from `from` on or from its beginning, in their order. Undefined if its rule is not a simple one. */
+/** Gives a year of the series' dates in their order, from `from` or its beginning on. Undefined if its rule is not simple. */
 export function comingDates(object: Component, from: number): When[] | undefined {
   const [master, overrides] = [masterOf(object), overridesOf(object)];
   if (!master) return undefined;

@@ -116,7 +116,7 @@ const OVERRIDES_MAX = 100;
 const OVERRIDDEN_CHARACTERS_MAX = 250_000;
 
 /**
- * The same without a split, for an edit that moves no date: the earlier instances keep their fields as overrides. The
+ * Edits the instances from `id` on without a split, if no date moves: the earlier ones keep their fields as overrides. The
  * series keeps its UID, and so its answers. Undefined if the earlier instances are too many, or not known.
  */
 export function editInPlace(original: Component, id: number, earlierIds: number[], edit: Edit): Component | undefined {

@@ -123,7 +123,7 @@ interface Props {
   uid?: string;
   /** Whether the edit is for more dates of a series than the one that is shown. */
   isOfSeries: boolean;
-  /** Those dates, if the page can tell them. */
+  /** The dates of the series that the edit is for, if the page can tell them. */
   dates?: When[];
   set: (some: Partial<Fields>) => void;
   setWhen: (when: When) => void;

@@ -55,7 +55,7 @@ export function useSaving(initial: Fields, opened: Stored | undefined, set: (som
   const store = async (calendar: string, scope: Scope, after: Fields): Promise<Occurrence | undefined> => {
     try {
       if (!base) return void (await create(calendar, after));
-      // Its guests have been told that it is cancelled.
+      // The guests of the deleted event have been told that it is cancelled.
       if (told.isDeleted)
         return void (await create(calendar, { ...after, rule: undefined, organizer: undefined, attendees: [] }));
       const { occurrence, object: seen } = base;
