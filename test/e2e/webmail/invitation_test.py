@@ -25,8 +25,8 @@ class InvitationTest(ReadingCase):
     def test_invitations(self) -> None:
         self.start_reading()
         self.phone, self.alice = DavClient(self.bob), DavClient(self.jmap(ALICE))
-        for check in (self.check_a_colleague, self.check_a_stranger, self.check_a_series, self.check_a_reply, self.check_other_events,
-                      self.check_a_team, self.check_without_dav):
+        for check in (self.check_a_colleague, self.check_a_stranger, self.check_a_series, self.check_a_reply, self.check_clicks,
+                      self.check_other_events, self.check_a_team, self.check_without_dav):
             check()
 
     def await_lines(self, client: DavClient, *parts: str) -> None:
@@ -88,6 +88,21 @@ class InvitationTest(ReadingCase):
         self.press("Update the calendar")
         self.see("The calendar has this answer", ".read-event")
         self.await_lines(self.phone, "Review", "PARTSTAT=DECLINED")
+
+    def check_clicks(self) -> None:
+        """Bob proposes a time, and then takes the one that Pat proposes in the name of a guest."""
+        self.alice.put(CALENDAR + "audit.ics", meeting("Audit", ALICE, BOB))
+        self.read("Audit")
+        self.do_dialog("Propose another time", {"Start": "2035-03-07T10:00", "End": "2035-03-07T11:00"}, "Send the proposal")
+        self.see(f"Your proposal has been sent to {ALICE}")
+        self.await_lines(self.alice, "Audit", "PARTSTAT=TENTATIVE")
+        self.phone.put(CALENDAR + "retro.ics", meeting("Retro", BOB, "kim@far.test"))
+        self.read_from_pat("Rather later", "COUNTER", meeting("Retro", BOB, "kim@far.test", hour=15))
+        self.press(f"Trust {PAT} and update the calendar")
+        self.see("The proposal is open", ".read-event")
+        self.see("Take the new time", ".read-event [aria-disabled=false]")
+        self.press("Take the new time")
+        self.await_lines(self.phone, "Retro", f"DTSTART:{DAY}T150000Z")
 
     def check_other_events(self) -> None:
         self.read_from_pat("Your ticket", "PUBLISH", event("train", summary="Train"))

@@ -1,7 +1,7 @@
 // Below an event in a message: what the user's calendar has of it, that day, and the buttons that answer or file it.
 import { useEffect, useRef, useState } from "preact/hooks";
 import { myAddress } from "../../core/session";
-import { t } from "../../core/texts";
+import { t, word } from "../../core/texts";
 import { DAY, type When } from "../calendar/days";
 import { readFields } from "../calendar/event";
 import { eventsOf, masterOf } from "../calendar/series";
@@ -19,9 +19,12 @@ import type { Opened } from "../read/opened";
 import { onStateChange } from "../store/accounts";
 import { MailIcon } from "../ui/icons";
 import { Problem } from "../ui/states";
+import { withoutBidiControls } from "../ui/people";
 import { notify, notifyFailure } from "../ui/toasts";
+import { ANSWERS, type Click, outcomeOf } from "./click";
 import { Day } from "./day";
-import { type Answer, ANSWERS, fetchHeader, fetchStanding, post } from "./server";
+import { askForProposal, type MeetingDate } from "./proposing";
+import { fetchHeader, fetchStanding, type Mailed, post } from "./server";
 import type { Standing } from "./standing";
 
 const ANSWERABLE: Standing[] = ["new", "filed", "update_pending"];
@@ -31,10 +34,13 @@ const WARNINGS: Standing[] = [
   "update_pending",
   "cancel_pending",
   "reply_pending",
+  "doubted",
   "refused",
 ];
 const SEARCHED_DAYS = 400;
+const NAMED_RECIPIENTS_MAX = 3;
 
+type Found = Awaited<ReturnType<typeof fetchStanding>>;
 type Props = Opened & { event: CalendarEvent; text: string };
 
 const isOwnAddress = (address = "") => [myAddress(), ...(state.me?.addresses ?? [])].includes(address.toLowerCase());
@@ -47,6 +53,12 @@ function calendarFor({ account, event }: Props): Collection | undefined {
   return theirs.find(({ name }) => name.endsWith("default")) ?? theirs[0] ?? writable[0];
 }
 
+async function comingInstances(href: string) {
+  const coming = { start: Date.now(), end: Date.now() + SEARCHED_DAYS * DAY };
+  const instances = await fetchInstances(href.replace(/[^/]*$/, ""), [href], coming);
+  return instances.filter(({ when }) => when.end > coming.start).sort((a, b) => a.when.start - b.when.start);
+}
+
 /** Of a series that has begun and is in the calendar, it is the next instance. Undefined if that is over. */
 async function comingTime(text: string, href: string | null): Promise<When | undefined> {
   const object = parse(text);
@@ -54,12 +66,27 @@ async function comingTime(text: string, href: string | null): Promise<When | und
   const fields = event && readFields(object, event);
   if (fields && fields.when.end > Date.now()) return fields.when;
   if (!href || !fields?.rule) return undefined;
-  const coming = { start: Date.now(), end: Date.now() + SEARCHED_DAYS * DAY };
-  const instances = await fetchInstances(href.replace(/[^/]*$/, ""), [href], coming);
-  return instances
-    .map(({ when }) => when)
-    .sort((a, b) => a.start - b.start)
-    .find(({ end }) => end > coming.start);
+  return (await comingInstances(href))[0]?.when;
+}
+
+/** The dates of a filed series for which another time can be proposed. */
+async function datesOfSeries(href: string, isAllDay: boolean): Promise<MeetingDate[]> {
+  const instances = (await comingInstances(href)).filter(({ isCancelled }) => !isCancelled);
+  if (instances.length === 0) throw new Error(t("invitation.refusal.no_proposal"));
+  return instances.map(({ when, recurrenceId }) => ({
+    when,
+    instance: { start: recurrenceId ?? when.start, isAllDay },
+  }));
+}
+
+/** Gives the text that tells what has happened. */
+async function perform(calendar: string, click: Click, mailed: Mailed): Promise<string> {
+  const receipt = await post(calendar, click, mailed);
+  if (receipt.state === "refused") throw new Error(word("invitation.refusal", receipt.effect));
+  const { key, to } = outcomeOf(click, receipt);
+  const some = to.slice(0, NAMED_RECIPIENTS_MAX).join(t("read.event.comma"));
+  const count = to.length - NAMED_RECIPIENTS_MAX;
+  return t(key, { address: count > 0 ? t("common.and_more", { some, count }) : some });
 }
 
 /** Runs one piece of work at a time. */
@@ -106,10 +133,16 @@ function useStanding(props: Props, calendar: string) {
   return { ...found, reload };
 }
 
-function Warning({ standing, reason, storedTime }: Awaited<ReturnType<typeof fetchStanding>>) {
+function Warning({ standing, effect, doubt, sender, storedTime }: Found) {
   const text = t(`invitation.standing.${standing}`);
-  if (standing !== "outdated")
-    return <Note icon="warning" tone="warning" text={text} details={standing === "refused" ? [reason] : []} />;
+  if (standing !== "outdated") {
+    const details = doubt
+      ? [t(`invitation.doubt.${doubt}`, { sender: withoutBidiControls(sender ?? "") })]
+      : standing === "refused"
+        ? [word("invitation.refusal", effect)]
+        : [];
+    return <Note icon="warning" tone="warning" text={text} details={details} />;
+  }
   return (
     <Note icon="warning" tone="warning" text={text} details={storedTime ? [whenText(storedTime)] : []}>
       <a class="button" href={linkToDay(storedTime?.start ?? Date.now(), "week")}>
@@ -125,19 +158,25 @@ function Scheduling({ calendar, ...props }: Props & { calendar: Collection }) {
   const { running, run } = useWork(reload);
   if (error !== undefined) return <Problem text={t("calendar.not_loaded")} error={error} retry={() => void reload()} />;
   if (!data) return null;
-  const { standing, mailed, when, href } = data;
-  const organizer = event.organizer?.email ?? "";
-  const isOrganizer = calendar.level === "owner" ? isOwnAddress(organizer) : organizer.toLowerCase() === calendar.owner;
-  const mayAnswer = ANSWERABLE.includes(standing) && !event.isCancelled && !isOrganizer;
-  const given = standing === "filed" ? data.answer?.toLowerCase() : undefined;
-  const apply = (action: Answer | "apply") =>
-    run(action, async () => {
-      const receipt = await post(calendar.href, action, mailed);
-      if (receipt.state === "refused") throw new Error(receipt.reason);
-      // The server sends no answer for a meeting that is over.
-      const isSent = action !== "apply" && (when ?? event.recurrence);
-      return isSent ? t("read.event.sent", { address: organizer }) : t("invitation.applied");
+  const { standing, mailed, when, href, sender, proposal, storedTime } = data;
+  const mayAnswer = ANSWERABLE.includes(standing) && !event.isCancelled && data.effect !== "own_meeting";
+  const mayDecide = proposal?.state === "open" && data.state !== "refused";
+  const given = ANSWERS.find((one) => standing === "filed" && one === data.answer?.toLowerCase());
+  const apply = (click: Click) => run(click.action, () => perform(calendar.href, click, mailed));
+  const button = (text: string, onClick: () => void) => (
+    <button aria-disabled={!!running} onClick={() => running ?? onClick()}>
+      {text}
+    </button>
+  );
+  const isSeries = !!event.recurrence || event.hasExceptions;
+  const propose = async (first: When) => {
+    const dates = isSeries && href ? await datesOfSeries(href, event.isAllDay) : [{ when: first }];
+    askForProposal(dates, given, async (click) => {
+      notify({ text: await asPendingWrite(perform(calendar.href, click, mailed)) });
+      await reload();
     });
+  };
+  const onProposalFailure = (failure: unknown) => notifyFailure(t("calendar.not_loaded"), failure);
   const isWarning = WARNINGS.includes(standing);
   const actions = (
     <div class="actions" role="group" aria-label={t("read.event.answer")}>
@@ -148,16 +187,26 @@ function Scheduling({ calendar, ...props }: Props & { calendar: Collection }) {
             class={answer === (running ?? given) ? "primary" : ""}
             aria-pressed={answer === given}
             aria-disabled={!!running}
-            onClick={() => answer !== given && apply(answer)}
+            onClick={() => apply({ action: answer })}
           >
             {answer === given && <MailIcon name="check" />} {t(`read.event.button.${answer}`)}
           </button>
         ))}
-      {data.state === "pending" && href && !mayAnswer && (
-        <button aria-disabled={!!running} onClick={() => apply("apply")}>
-          {t("invitation.apply")}
-        </button>
-      )}
+      {mayAnswer &&
+        when &&
+        // Only the server knows the dates of a series, and only once the calendar has that version.
+        (!isSeries || standing === "filed") &&
+        button(t("invitation.propose"), () => void propose(when).catch(onProposalFailure))}
+      {mayDecide && !proposal.is_for_series && button(t("invitation.take"), () => apply({ action: "take" }))}
+      {mayDecide && button(t("invitation.refuse"), () => apply({ action: "refuse" }))}
+      {standing === "doubted" &&
+        sender &&
+        button(t("invitation.trust", { sender: withoutBidiControls(sender) }), () =>
+          apply({ action: "apply", sender }),
+        )}
+      {["cancel_pending", "reply_pending", "update_pending"].includes(standing) &&
+        !mayAnswer &&
+        button(t("invitation.apply"), () => apply({ action: "apply" }))}
       {!isWarning && (
         <p class="muted small">{t(`invitation.standing.${standing === "new" && !mayAnswer ? "absent" : standing}`)}</p>
       )}
@@ -166,7 +215,8 @@ function Scheduling({ calendar, ...props }: Props & { calendar: Collection }) {
   return (
     <>
       {isWarning && <Warning {...data} />}
-      {mayAnswer && when ? (
+      {mayDecide && storedTime && <p>{t("invitation.present_time", { time: whenText(storedTime) })}</p>}
+      {(mayAnswer || mayDecide) && when ? (
         <Day title={titleOf({ title: event.summary })} owner={calendar.owner} text={props.text} {...{ when, href }}>
           {actions}
         </Day>
@@ -199,7 +249,9 @@ export function Filing(props: Props) {
   useEffect(() => void refreshCalendars(), []);
   const { method, organizer, isCancelled } = props.event;
   const calendar = calendarFor(props);
-  const isScheduling = ["request", "reply", "cancel"].includes(method) && !!organizer;
+  // Exchange names no organizer in an answer.
+  const isScheduling =
+    ["reply", "counter"].includes(method) || (["request", "cancel", "declinecounter"].includes(method) && !!organizer);
   if (calendar && isScheduling) return <Scheduling {...props} calendar={calendar} />;
   if (calendar)
     return ["", "publish", "request"].includes(method) && !isCancelled ? (

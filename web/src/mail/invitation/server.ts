@@ -2,10 +2,8 @@
 import { get, send } from "../dav/client";
 import { Batch } from "../jmap/client";
 import type { Opened } from "../read/opened";
+import { type Click, queryOf } from "./click";
 import { type Receipt, standingOf, storedTimeOf } from "./standing";
-
-export const ANSWERS = ["accepted", "tentative", "declined"] as const;
-export type Answer = (typeof ANSWERS)[number];
 
 /** A message's header, with one calendar part as its body. */
 export interface Mailed {
@@ -25,9 +23,9 @@ export async function fetchHeader({ account, email }: Opened): Promise<string> {
 }
 
 /** The server gets exactly the part that the user sees, and none of the attachments. "show" changes nothing. */
-export async function post(calendar: string, action: Answer | "show" | "apply", { header, text }: Mailed) {
+export async function post(calendar: string, click: Click, { header, text }: Mailed) {
   const body = `${header}Content-Type: text/calendar; charset=utf-8\r\n\r\n${text}`;
-  const response = await send("POST", `${calendar}?invitation=${action}`, {
+  const response = await send("POST", `${calendar}?${queryOf(click)}`, {
     headers: { "Content-Type": "message/rfc822" },
     body,
   });
@@ -35,8 +33,8 @@ export async function post(calendar: string, action: Answer | "show" | "apply", 
 }
 
 export async function fetchStanding(calendar: string, mailed: Mailed) {
-  const receipt = await post(calendar, "show", mailed);
+  const receipt = await post(calendar, { action: "show" }, mailed);
   const stored = receipt.href ? await get(receipt.href) : undefined;
-  const standing = standingOf(mailed.method, receipt.state, mailed.text, stored?.text);
+  const standing = standingOf(mailed.method, receipt, mailed.text, stored?.text);
   return { ...receipt, standing, storedTime: stored && storedTimeOf(mailed.text, stored.text) };
 }

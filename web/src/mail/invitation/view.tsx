@@ -14,8 +14,8 @@ import { textsOf } from "../read/parts";
 import { Linked } from "../read/text_part";
 import { MailIcon } from "../ui/icons";
 import { nameOf, withoutBidiControls } from "../ui/people";
+import { ANSWERS } from "./click";
 import { Filing } from "./filing";
-import { ANSWERS } from "./server";
 
 /** The build defines it as invitation.css, so that the page does not have these styles before it needs them. */
 declare const INVITATION_STYLES: string;
