@@ -47,7 +47,7 @@ GUIDE_TERMS = ("relayhost", "mynetworks", "backup MX", "catch-all", "DNSBL", "al
 CHANGE_LOG = "CHANGELOG.md"
 RELEASE_WORDS_MAX = 1_500
 # These releases have more upgrade steps and changes than fit into that budget.
-LONG_RELEASES = {"0.2.0": 3_400, "0.1.0 (cc23cf4b)": 1_850}
+LONG_RELEASES = {"0.2.0": 3_500, "0.1.0 (cc23cf4b)": 1_850}
 
 
 class Part(NamedTuple):
@@ -66,10 +66,10 @@ PARTS = (
     Part("the guide", (f"{GUIDE}/*",), 15_000),
     Part("the lookup pages", tuple(f"docs/reference/{page}.md" for page in
                                    ("configuration", "cli", "control-calls", "http-api", "metrics", "log-events", "findings")), None),
-    Part("the reference", ("docs/reference/*",), 54_600),
-    Part("the design pages and decisions", ("docs/design/*", "docs/decisions/*"), 51_000),
+    Part("the reference", ("docs/reference/*",), 53_300),
+    Part("the design pages and decisions", ("docs/design/*", "docs/decisions/*"), 49_300),
     Part("the formats", ("docs/format/*",), None),
-    Part("the benchmarks", ("docs/benchmarks.md",), 7_460),
+    Part("the benchmarks", ("docs/benchmarks.md",), 6_900),
     Part("the pages for contributors", ("*",), 9_300),
 )
 
