@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -94,7 +95,7 @@ TEST(Component, RandomTextSurvivesRawLineBreaks) {
     constexpr std::array kPieces = {"a", "b c", "é", "1", "\nd", "\n\ne f"};
     std::string text = "g";
     for (auto left = random.Below(8); left > 0; --left) text += kPieces[random.Below(kPieces.size())];
-    const auto card = Parse(LinesOf("BEGIN:V|NOTE:" + text + "|X-A;B=" + text + ":h|C:i|END:V"));
+    const auto card = Parse(LinesOf(fmt::format("BEGIN:V|NOTE:{0}|X-A;B={0}:h|C:i|END:V", text)));
     ASSERT_TRUE(card.has_value()) << text;
     ASSERT_EQ(card->properties.size(), 3u) << text;
     ASSERT_EQ(card->Text("NOTE"), text);

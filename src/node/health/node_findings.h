@@ -19,5 +19,4 @@ service::Findings FindingsOfFilter(const Node::Parts& parts);
 // Returns why the node defers mail although it is healthy: its cluster lacks accounts.
 service::Findings FindingsOfAdmission(const Node::Parts& parts);
 
-
 }  // namespace node

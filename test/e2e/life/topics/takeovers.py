@@ -4,7 +4,7 @@ from typing import Any
 
 from life.clients import PASSWORD, NotYet
 from life.driver import Site
-from life.model import Account, Script, require
+from life.model import Account, Script, kind_of, require
 from life.plan import Call, Life, operation
 from life.topics.accounts import PEOPLE_MIN, add_user, rename_account
 from life.topics.backups import RUNS_KEPT, plan_restore, take_backup
@@ -17,7 +17,9 @@ DISCARD = {"name": "Hide", "match": "all", "conditions": [{"field": "subject", "
 @operation()
 def secure(life: Life) -> None:
     user = choose_user(life)
+    blocked = {sender for sender in user.confirmed if kind_of(sender) == "pest"}
     take_over(life, user)
+    user.confirmed |= blocked  # Securing leaves the blocklist to the user.
     for reader in life.model.accounts:
         user.revoke(reader)
     life.step(Call(secure_and_set_password, user.address))
