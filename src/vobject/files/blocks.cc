@@ -94,10 +94,10 @@ Result<Blocks> FindBlocks(std::string_view text) {
   std::size_t depth = 0;  // Within the last block.
   std::uint32_t next_line = 1;
   for (std::string_view rest = text; !rest.empty();) {
-    const char* const start = rest.data();
+    const std::string_view unread = rest;
     const std::uint32_t line = next_line;
     Property property = ParseContentLine(TakeLineOfFile(&rest)).value_or(Property());
-    next_line += std::count(start, rest.data(), '\n');
+    next_line += std::ranges::count(unread.substr(0, unread.size() - rest.size()), '\n');
     const bool begins = property.name == "BEGIN";
     if (begins || property.name == "END") property.value = mail::UpperAscii(mail::Trim(property.value));
     const bool lacks_begin = depth == 0 && property.name == "END" && property.value != "VCALENDAR";
@@ -106,7 +106,7 @@ Result<Blocks> FindBlocks(std::string_view text) {
       found.calendars.emplace_back();
     } else if (begins || lacks_begin) {
       if (depth++ == 0)
-        found.blocks.push_back({line, {start, start}, {property.value, {}, {}}, found.calendars.size() - 1});
+        found.blocks.push_back({line, unread.substr(0, 0), {property.value, {}, {}}, found.calendars.size() - 1});
     }
     if (std::max(found.blocks.size(), found.calendars.size() - 1) > kFileItemsMax)
       return Error(Errc::kLimit, fmt::format("it has more than {} items; export it in parts", kFileItemsMax));

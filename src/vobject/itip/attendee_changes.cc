@@ -130,7 +130,9 @@ class AttendeeWrite {
     const Version version = VersionOf(old);
     SetSequence(version.sequence, part);
     const Property* const own = old.Find("ORGANIZER");
-    Property& kept = part->Set(own != nullptr ? *own : *before_.organizer());
+    const Property* const organizer = own != nullptr ? own : before_.organizer();
+    if (organizer == nullptr) return;
+    Property& kept = part->Set(*organizer);
     kept.RemoveParameter("SCHEDULE-AGENT");
     if (version.stamp != kDistantPast) kept.SetParameter(kReceivedParameter, FormatUtc(version.stamp));
   }
