@@ -90,7 +90,7 @@ class OfficeWeek(CalendarCase):
         self.drag((3, 10.05), (3, 10.9))
         self.enter({"Title": "Training", "Repeat": "Every day"})
         self.enter({"Add a room": "Atlas"})
-        self.see("12 March: Atlas", "dialog")
+        self.see(f"12 March: {CAROL} and Atlas", "dialog")
         self.save()
         self.see("Atlas has declined “Training”, because it is already booked on Monday, 12 March", ".mail-toasts")
         self.open_event("Training", "8 March", "the room has declined")
