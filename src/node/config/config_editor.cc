@@ -160,14 +160,12 @@ std::optional<std::string> WithNextItemChanged(std::string_view text, std::strin
   const toml::node* const node = source.Find(key);
   if (node == nullptr || !node->is_array()) return std::nullopt;
   const toml::array& list = *node->as_array();
-  std::vector<std::string> missing = items;
+  // The order matters, as the first domain is the default one. An item that is out of place is added again at the end.
   for (std::size_t i = 0; i < list.size(); ++i) {
-    const auto kept = std::ranges::find(missing, list[i].value_or(std::string()));
-    if (kept == missing.end()) return source.WithoutItem(list, i);
-    missing.erase(kept);
+    if (i >= items.size() || list[i].value_or(std::string()) != items[i]) return source.WithoutItem(list, i);
   }
-  if (missing.empty()) return std::nullopt;
-  return source.WithItem(list, TomlString(missing.front()));
+  if (list.size() == items.size()) return std::nullopt;
+  return source.WithItem(list, TomlString(items[list.size()]));
 }
 
 Error NotEditable(std::string_view line) {

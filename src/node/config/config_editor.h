@@ -26,7 +26,7 @@ class ConfigEditor {
 
   // `value` is TOML. `comment` is written above a key that is new.
   base::Result<> Set(std::string_view key, std::string_view value, std::string_view comment = {});
-  // A list of several lines keeps the lines, and the order, of the items that stay.
+  // A list of several lines keeps its comments, and the lines of the items that stay in order.
   base::Result<> SetList(std::string_view key, const std::vector<std::string>& items, std::string_view comment = {});
   // Appends an empty [[name]].
   base::Result<> AppendTable(std::string_view name);

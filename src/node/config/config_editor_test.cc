@@ -61,6 +61,7 @@ TEST(ConfigEditor, KeepsTheCommentsInsideAList) {
       {"a comment of a removed item", "a = [\n  'x',\n  'old', # Why.\n]", "a = [\n  'x',\n  # Why.\n  \"y\",\n]"},
       {"brackets beside the items", "a = ['old', # One.\n  'x']\n", "a = [# One.\n  'x',\n  \"y\",\n]\n"},
       {"commas in front", "a = [\n  'old' # One.\n  , 'x'\n]\n", "a = [\n  # One.\n   'x',\n  \"y\",\n]\n"},
+      {"another order", "a = [\n  'y',\n  'x', # Mine.\n]\n", "a = [\n  'x', # Mine.\n  \"y\",\n]\n"},
       {"no items", "a = [\n  # None.\n]\n", "a = [\n  # None.\n  \"x\",\n  \"y\",\n]\n"},
   };
   for (const EditCase& one : cases) {
