@@ -39,9 +39,9 @@ Parts FindNewAnswers(const Meeting& before, const Meeting& after, const AddressT
     const Component* const part = after.At(key);
     const std::string was = old == nullptr ? std::string(kNeedsAction) : OwnAnswerIn(old, is_own);
     const std::string is = part == nullptr ? std::string(kDeclined) : OwnAnswerIn(part, is_own);
-    if (was.empty() || is.empty()) continue;
-    if (was != is || is_forced || answers.contains(kSeries))
-      answers.emplace(key, MakeReplyPart(part != nullptr ? *part : *old, is, is_own));
+    const Component* const answered = part != nullptr ? part : old;
+    if (answered == nullptr || was.empty() || is.empty()) continue;
+    if (was != is || is_forced || answers.contains(kSeries)) answers.emplace(key, MakeReplyPart(*answered, is, is_own));
   }
   return answers;
 }
