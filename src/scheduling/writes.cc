@@ -50,7 +50,9 @@ class CalendarWrite {
     }
     const std::string etag = collections::EtagOf(next.bytes);
     next.schedule_tag = is_scheduled_ ? etag : "";
-    Stored stored{.etag = is_as_sent ? etag : "", .schedule_tag = next.schedule_tag};
+    Stored stored{.etag = is_as_sent ? etag : "",
+                  .schedule_tag = next.schedule_tag,
+                  .has_sent = !(arrival_ ? arrival_->sending : sending_).messages.empty()};
     transaction_.edits.front().puts.push_back(std::move(next));
     CO_RETURN_IF_ERROR(co_await CommitPut());
     co_return stored;

@@ -31,6 +31,7 @@ struct Write {
 struct Stored {
   std::string etag;          // Empty: scheduling has changed the bytes, so none is sent (RFC 4791 §5.3.4).
   std::string schedule_tag;  // Empty: it is no scheduling object.
+  bool has_sent = false;     // The put has caused a message to an attendee or the organizer.
 };
 
 struct Refused {

@@ -46,7 +46,9 @@ http::Headers TagFields(std::string_view etag, std::string_view schedule_tag) {
 }
 
 http::Response WrittenResponse(const Resource& place, const scheduling::Stored& stored) {
-  return {.status = place.object == nullptr ? 201u : 204u, .headers = TagFields(stored.etag, stored.schedule_tag)};
+  http::Headers headers = TagFields(stored.etag, stored.schedule_tag);
+  if (stored.has_sent) headers.Add("Posthorn-Mail-Sent", "T");
+  return {.status = place.object == nullptr ? 201u : 204u, .headers = std::move(headers)};
 }
 
 // `next` is null for a deletion.

@@ -46,6 +46,23 @@ Parts FindNewAnswers(const Meeting& before, const Meeting& after, const AddressT
   return answers;
 }
 
+// Returns the meeting with an override in place of each excluded date: declined, or cancelled if the date is over.
+Meeting WithExcludedDates(const Meeting& meeting, const ChangeContext& context) {
+  Parts parts = meeting.parts();
+  parts.at(kSeries).Remove("EXDATE");
+  const Meeting whole(Join(meeting.frame(), parts));
+  for (const Time date : meeting.ExcludedDates()) {
+    const Component* const usual = whole.Derive(date);
+    // Without a copy for each date, the others would come back.
+    if (whole.is_exhausted()) return meeting;
+    if (usual == nullptr) continue;
+    Component& part = parts.emplace(date, *usual).first->second;
+    if (date < context.now || OwnAnswerIn(&part, context.is_own).empty()) part.Set("STATUS", "CANCELLED");
+    SetOwnAnswer(kDeclined, context.is_own, &part);
+  }
+  return Meeting(Join(meeting.frame(), std::move(parts)));
+}
+
 // Returns the message with these answers, unless nobody has the organizer's address, and records that in `parts`.
 std::vector<Outgoing> SendAnswers(std::string_view method, const Meeting& meeting, const Parts& answers,
                                   const ChangeContext& context, Parts* parts) {
@@ -171,9 +188,16 @@ base::Result<Plan> PlanAsAttendee(const Meeting& before, const Meeting& after, c
   const Property& organizer = *(after.organizer() != nullptr ? after : before).organizer();
   if (!IsScheduledByServer(organizer)) return Plan();
   const Meeting stored = WithHiddenDates(before, context.is_own);
+  // A copy that the server has stored before is back after a deletion, whose decline it must outrank and take back.
+  const bool is_back = before.parts().empty() && organizer.FindParameter(kReceivedParameter) != nullptr;
   std::optional<Meeting> next;
   std::set<Time> deleted;
-  if (before.parts().empty() || after.parts().empty() || context.is_by_server) {
+  if (is_back && !context.is_by_server && HiddenDates(after).empty() && !after.ExcludedDates().empty()) {
+    // Clients drop the mark of a hidden date, so each excluded one may be that. The organizer ignores needless
+    // declines.
+    next = WithExcludedDates(after, context);
+    deleted = after.ExcludedDates();
+  } else if (before.parts().empty() || after.parts().empty() || context.is_by_server) {
     next = WithHiddenDates(after, context.is_own);
     deleted = HiddenDates(after);
   } else {
@@ -183,8 +207,6 @@ base::Result<Plan> PlanAsAttendee(const Meeting& before, const Meeting& after, c
   }
   if (!next)
     return base::Error(base::Errc::kDenied, "only the organizer can change the time or the organizer of a meeting");
-  // A copy that the server has stored before is back after a deletion, whose decline it must outrank and take back.
-  const bool is_back = before.parts().empty() && organizer.FindParameter(kReceivedParameter) != nullptr;
   const bool is_forced = is_back || organizer.HasParameter("SCHEDULE-FORCE-SEND", "REPLY");
   ChangeContext sending = context;
   if (is_back) sending.now = NextStamp(after, context) + std::chrono::seconds(1);

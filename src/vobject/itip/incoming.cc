@@ -115,7 +115,7 @@ Property NextOrganizer(const Meeting& sent, const Meeting& stored, const Incomin
   const bool is_outside = !context.is_author_here && context.organizer_account.empty();
   if (context.consent == Consent::kNamed || (is_outside && writes_for)) {
     organizer.SetParameter(kAuthorParameter, context.author);
-  } else if (stored.parts().empty()) {
+  } else if (address != AddressOf(stored.organizer())) {
     organizer.SetParameter(kIntroducerParameter, context.author);
   }
   return organizer;
@@ -317,6 +317,17 @@ Applied ApplyByMethod(const Incoming& message, const Meeting& stored, const Inco
   return ApplyAsAttendee(message, stored, context);
 }
 
+// Returns the keys of `before`, and those that the same dates have in `next`. They differ if the series has moved.
+std::set<Time> WithNewKeys(std::set<Time> keys, const Meeting& before, const Meeting& next) {
+  std::set<const Component*> dates;
+  for (const Time key : keys) dates.insert(before.At(key));
+  dates.erase(nullptr);
+  for (const auto& [key, part] : next.parts()) {
+    if (key && dates.contains(before.FindUnmoved(key, next.TimesOf(part)))) keys.insert(*key);
+  }
+  return keys;
+}
+
 }  // namespace
 
 base::Result<Incoming> ReadIncoming(std::string_view text) {
@@ -351,8 +362,10 @@ Applied Apply(const Incoming& message, const Meeting& stored, const IncomingCont
   const Meeting shown = WithHiddenDates(stored, context.is_own);
   Applied applied = ApplyByMethod(message, shown, context);
   if (shown.is_exhausted() || message.meeting.is_exhausted()) return Applied::Of(Effect::kTooLarge);
-  if (const std::set<Time> hidden = HiddenDates(stored); applied.calendar && !hidden.empty())
-    applied.calendar = HideDates(Meeting(*std::move(applied.calendar)), hidden, context.is_own);
+  if (const std::set<Time> hidden = HiddenDates(stored); applied.calendar && !hidden.empty()) {
+    const Meeting next(*std::move(applied.calendar));
+    applied.calendar = HideDates(next, WithNewKeys(hidden, shown, next), context.is_own);
+  }
   return applied;
 }
 

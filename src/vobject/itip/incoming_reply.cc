@@ -90,7 +90,7 @@ class Reply {
     if (proposes) proposal_->answer = answer;
     if (is_old) return Applied::Of(Effect::kOldAnswer);
     if (version.stamp <= received) return Applied::Of(version.stamp < received ? Effect::kOutdated : Effect::kKnown);
-    if (key == kSeries) AnswerOverrides(version, AnswerOf(*line), answer);
+    if (key == kSeries) AnswerOverrides(version, AnswerOf(*line), attendee, answer);
     line->SetParameter("PARTSTAT", answer);
     line->SetParameter("SCHEDULE-STATUS", "2.0");
     line->SetParameter(kReceivedParameter, FormatUtc(version.stamp));
@@ -130,11 +130,15 @@ class Reply {
     return true;
   }
 
+  // Returns the invited list that the attendee is on, or an empty text. Only the author's lists are known.
+  std::string FindListOf(const Property& attendee, const Component& part) const {
+    return context_.is_authors(AddressOf(&attendee)) ? AddressOf(FindAttendee(part, context_.reaches_author)) : "";
+  }
+
   // A member of an invited list goes on getting its mail through the list.
   Property* FindOrAddAnswerer(const Property& attendee, Component* part) {
     if (Property* const line = FindAttendee(part, is_answerers_)) return line;
-    const bool is_author = context_.is_authors(AddressOf(&attendee));
-    const std::string list = is_author ? AddressOf(FindAttendee(*part, context_.reaches_author)) : "";
+    const std::string list = FindListOf(attendee, *part);
     if (list.empty() && doubt_ == Doubt::kNone) doubt_ = Doubt::kUninvited;
     Property& line = part->Add("ATTENDEE", "mailto:" + AddressOf(&attendee));
     CopyParameter("CN", &attendee, &line);
@@ -145,12 +149,14 @@ class Reply {
   }
 
   // The attendee does not know the overrides that only hold the answers of others.
-  void AnswerOverrides(const Version& version, std::string_view former, std::string_view answer) {
+  void AnswerOverrides(const Version& version, std::string_view former, const Property& attendee,
+                       std::string_view answer) {
     for (auto& [key, part] : parts_) {
-      Property* const line = FindAttendee(&part, is_answerers_);
-      if (line == nullptr || sent_.parts().contains(key)) continue;
-      const bool was_asked = AskedAt(part, VersionOf(part).sequence) <= version.sequence;
-      if (was_asked && AnswerOf(*line) == former) line->SetParameter("PARTSTAT", answer);
+      if (sent_.parts().contains(key) || AskedAt(part, VersionOf(part).sequence) > version.sequence) continue;
+      const Property* const line = FindAttendee(part, is_answerers_);
+      const bool follows =
+          line != nullptr ? AnswerOf(*line) == former : former == kNeedsAction && !FindListOf(attendee, part).empty();
+      if (follows) FindOrAddAnswerer(attendee, &part)->SetParameter("PARTSTAT", answer);
     }
   }
 

@@ -79,6 +79,14 @@ TEST_F(Invitations, AServiceAnswersForAGuestOnceAClickHasNamedIt) {
             "the sender is not the attendee who answers");
 }
 
+TEST_F(Invitations, AMembersAnswerToTheSeriesReachesADateThatAnotherHasAnswered) {
+  ann_.Put(PartText(kWeekly, "staff bob"));
+  dan_.Hear(ann_);
+  AnswerAndTell(&bob_, kDeclined, second_);
+  AnswerAndTell(&dan_, kAccepted);
+  EXPECT_EQ(Agreed(dan_, second_), kAccepted);
+}
+
 TEST_F(Invitations, AClickSendsAlsoTheAnswerThatIsStored) {
   const Answer answer{.keys = {kSeries}, .partstat = "ACCEPTED"};
   for (int click = 0; click < 2; ++click) {

@@ -278,6 +278,23 @@ Applied ApplyWithCatAsOrganizer(const Meeting& stored, IncomingContext author) {
   return Apply(ReadIncoming(Write(message)).value(), stored, author);
 }
 
+TEST_F(Invitations, TheMailOfAHandOverCanBeAnsweredButGivesItsSenderNoFurtherSay) {
+  const Outgoing mail = PlanHandOver(ann_.stored(), "cat@a.test", ann_.context())->messages.at(0);
+  const Meeting before = bob_.stored();
+  IncomingContext context{.owner = "bob@a.test",
+                          .is_own = [](std::string_view one) { return one == "bob@a.test"; },
+                          .reaches_owner = [](std::string_view one) { return one == "bob@a.test"; },
+                          .is_authors = [](std::string_view one) { return one == "ann@a.test"; },
+                          .reaches_author = [](std::string_view one) { return one == "ann@a.test"; },
+                          .author = "ann@a.test",
+                          .is_author_here = true,
+                          .organizer_account = "7"};
+  const Meeting handed(Apply(ReadIncoming(Write(mail.calendar)).value(), before, context).calendar.value());
+  context.consent = Consent::kApply;
+  EXPECT_EQ(Apply(ReadIncoming(Write(mail.calendar)).value(), handed, context).code, "known");
+  EXPECT_EQ(ApplyWithCatAsOrganizer(handed, context).code, "not_organizer");
+}
+
 TEST_F(Invitations, AHandOverDoesNotEnterOrLeaveTheSite) {
   for (const bool is_ann_here : {false, true}) {
     for (const bool is_cat_here : {false, true}) {

@@ -234,7 +234,9 @@ const Component* Meeting::FindUnmoved(InstanceKey key, const Times& times) const
   if (key != kSeries && times.start) {
     if (keys_by_start_.empty()) {
       for (const auto& [own_key, part] : parts_) {
-        if (own_key != kSeries) keys_by_start_.emplace(TimesOf(part).start, own_key);
+        if (own_key == kSeries) continue;
+        InstanceKey& known = keys_by_start_.emplace(TimesOf(part).start, own_key).first->second;
+        if (IsCancelled(parts_.at(known))) known = own_key;
       }
     }
     const auto found = keys_by_start_.find(times.start);

@@ -35,7 +35,8 @@ inline constexpr std::string_view kSentParameter = "X-POSTHORN-SENT";
 inline constexpr std::string_view kAuthorParameter = "X-POSTHORN-FROM";
 // On ORGANIZER, this is the id of the account here that had the address when the last REQUEST was applied.
 inline constexpr std::string_view kAccountParameter = "X-POSTHORN-ACCOUNT";
-// On ORGANIZER, this is another sender whose mail has brought the meeting. That one may merely have forwarded it.
+// On ORGANIZER, this is another sender whose mail has brought the meeting or its new organizer: somebody who has
+// forwarded it, or has handed it over.
 inline constexpr std::string_view kIntroducerParameter = "X-POSTHORN-BROUGHT-BY";
 // On ATTENDEE, this is the DTSTAMP of the last proposal that the organizer has refused.
 inline constexpr std::string_view kRefusedParameter = "X-POSTHORN-REFUSED";

@@ -81,6 +81,50 @@ TEST_F(Invitations, ADateThatAGuestHasDeletedStaysAwayUntilItIsMoved) {
   EXPECT_EQ(Agreed(bob_, second_), kNeedsAction);
 }
 
+constexpr std::string_view kWeeklyLater = "DTSTART:20270301T110000Z|DTEND:20270301T120000Z|RRULE:FREQ=WEEKLY";
+constexpr std::string_view kSecondOfLaterMoved =
+    "RECURRENCE-ID:20270308T110000Z|DTSTART:20270308T140000Z|DTEND:20270308T150000Z";
+
+TEST_F(Invitations, ADeletedDateThatWasMovedAloneStaysAwayWhenItsSeriesMoves) {
+  ann_.Edit(second_, MoveToAfternoon);
+  bob_.Hear(ann_);
+  bob_.Edit(second_, [](Component* part) { part->Set("STATUS", "CANCELLED"); });
+  ann_.Hear(bob_);
+  ann_.Put(PartText(kWeeklyLater, "ann bob cat") + PartText(kSecondOfLaterMoved, "ann bob cat"));
+  bob_.Hear(ann_);
+  EXPECT_EQ(bob_.March(), "0301T11 0315T11 0322T11");
+  EXPECT_EQ(Agreed(bob_, InstantAt("20270308T110000Z")), kDeclined);
+}
+
+TEST_F(Invitations, ADateKeepsItsAnswersBesideACancelledOneAtTheSameTime) {
+  constexpr std::string_view kFirst = "|DTSTART:20270308T140000Z|DTEND:20270308T150000Z|STATUS:CANCELLED";
+  ann_.Put(PartText(kWeekly, "ann bob") + PartText(fmt::format("RECURRENCE-ID:20270301T090000Z{}", kFirst), "ann bob") +
+           PartText(kSecondMoved, "ann bob"));
+  bob_.Hear(ann_);
+  AnswerAndTell(&bob_, kAccepted, second_);
+  ann_.Put(PartText(kWeeklyLater, "ann bob") + PartText(kSecondOfLaterMoved, "ann bob"));
+  bob_.Hear(ann_);
+  EXPECT_EQ(Agreed(bob_, InstantAt("20270308T110000Z")), kAccepted);
+}
+
+TEST_F(Invitations, ADeletedDateStaysDeclinedWhenAClientPutsTheMeetingBackWithoutTheMark) {
+  AnswerAndTell(&bob_, kAccepted);
+  bob_.Edit(kSeries, ExcludeSecondDate);
+  ann_.Hear(bob_);
+  Parts parts = bob_.stored().parts();
+  parts.at(kSeries).Find("EXDATE")->parameters.clear();
+  for (const Meeting& next : {Meeting(), Meeting(Join(NewCalendar(), parts))}) {
+    bob_.Put(next);
+    ann_.Hear(bob_);
+  }
+  EXPECT_EQ(Agreed(bob_), kAccepted);
+  EXPECT_EQ(Agreed(bob_, second_), kDeclined);
+  EXPECT_EQ(bob_.March(), "0301T09 0315T09 0322T09");
+  ann_.Edit(second_, MoveToAfternoon);
+  bob_.Hear(ann_);
+  EXPECT_EQ(bob_.March(), "0301T09 0308T14 0315T09 0322T09");
+}
+
 TEST_F(Invitations, ADeletedDateOutlastsASeriesFromElsewhere) {
   bob_.Edit(kSeries, ExcludeSecondDate);
   EXPECT_EQ(bob_.Receive(MessageText("REQUEST", PartText(kWeekly, "bob", "SEQUENCE:1")), "ann@a.test"), "updated");

@@ -39,8 +39,11 @@ function offerUndo(text: string, undo: () => Promise<unknown>): void {
   notify({ text, undo: () => void run() });
 }
 
+/** Only the server knows whether a change is news to the others. */
+const isSilent = (writes: Write[]) => writes.every(({ hasSent }) => hasSent === false);
+
 function tellDone(text: string, fields: Fields & { calendar: string }, writes: Write[]): void {
-  const isTold = tellsGuests(fields);
+  const isTold = tellsGuests(fields) && !isSilent(writes);
   if (isTold && fields.attendees.some((one) => one.isRoom))
     for (const { href, to } of writes) if (to) awaitRooms(fields.calendar, href, fields.when.start);
   offerUndo(isTold ? t("calendar.guests_told", { done: text }) : text, () => undoWrites(writes, !inviteeOf(fields)));
@@ -69,9 +72,11 @@ export async function answer(occurrence: Occurrence, scope: Scope, status: strin
   // Other instances may have another answer than this one, so it is written even where it seems unchanged.
   const unanswered = occurrence.attendees.map((one) => (one === invitee ? { ...one, status: "" } : one));
   const edit = { before: { ...occurrence, attendees: unanswered }, after: { ...occurrence, attendees } };
-  const saving = inTurn(() => saveEdit({ occurrence, scope, expand: fetchInstances }, edit));
-  await showWhile({ key: occurrence.key, shown: edit.after }, saving);
-  notify({ text: t("read.event.sent", { address: occurrence.organizer?.email ?? "" }) });
+  const target = { occurrence, scope, expand: fetchInstances, repeatsAnswer: invitee?.status === status };
+  const saving = inTurn(() => saveEdit(target, edit));
+  const writes = await showWhile({ key: occurrence.key, shown: edit.after }, saving);
+  const address = occurrence.organizer?.email ?? "";
+  notify({ text: isSilent(writes) ? t("calendar.saved") : t("read.event.sent", { address }) });
 }
 
 export async function remove(occurrence: Occurrence, scope: Scope): Promise<void> {

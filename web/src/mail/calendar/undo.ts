@@ -16,10 +16,15 @@ export function restored(older: Component, current: Component | undefined, isOrg
       for (const event of eventsOf(object)) raiseSequence(event, latest + Number(!current));
   } else if (!current || hasLostDates(older, current)) {
     // The deletion has declined, and for somebody who had not answered the server would see nothing to take that back with.
-    for (const event of eventsOf(object))
-      Object.assign(propertyOf(event, "organizer")?.[1] ?? {}, { "schedule-force-send": "REPLY" });
+    forceReply(object);
   }
   return object;
+}
+
+/** Makes the server send the user's answers although they have not changed (RFC 6638 §7.2). */
+export function forceReply(object: Component): void {
+  for (const event of eventsOf(object))
+    Object.assign(propertyOf(event, "organizer")?.[1] ?? {}, { "schedule-force-send": "REPLY" });
 }
 
 const highestSequenceOf = (object: Component) => Math.max(...eventsOf(object).map(sequenceOf));

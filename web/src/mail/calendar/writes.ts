@@ -24,7 +24,7 @@ import {
 } from "./series";
 import type { fetchInstances, Occurrence } from "./server";
 import { instantOf } from "./times";
-import { restored } from "./undo";
+import { forceReply, restored } from "./undo";
 
 const ATTEMPTS_MAX = 5;
 const CONTINUATIONS_MAX = 10;
@@ -71,6 +71,8 @@ export interface Write {
   to?: Component;
   /** That of `from`. */
   etag?: string;
+  /** Whether the server has sent mail for it. Undefined before the write, for a deletion, and if the response was lost. */
+  hasSent?: boolean;
 }
 
 export const newHref = (calendar: string, name: string = crypto.randomUUID()) =>
@@ -85,9 +87,11 @@ async function read(href: string): Promise<{ object?: Component; etag?: string }
 
 const isAlike = (a: Component | undefined, b: Component | undefined) => (a && essenceOf(a)) === (b && essenceOf(b));
 
-async function writeOne({ href, from, to, etag }: Write): Promise<void> {
+async function writeOne(write: Write): Promise<void> {
+  const { href, from, to, etag } = write;
   try {
-    await (to ? put(href, "text/calendar", stringify(to), etag) : remove(href, etag));
+    if (to) write.hasSent = await put(href, "text/calendar", stringify(to), etag);
+    else await remove(href, etag);
   } catch (error) {
     // The response to an earlier attempt may have been lost. An answer looks alike before and after, and is just repeated.
     if (!isRefusal(error, "changed") || isAlike(from, to) || !isAlike((await read(href)).object, to)) throw error;
@@ -151,6 +155,8 @@ export interface Target {
   seen?: Component;
   /** The messages of the Conflicts and Warnings after which the user has saved again. */
   overruled?: string[];
+  /** The edit is an answer that the calendar has already. It is sent again. */
+  repeatsAnswer?: boolean;
 }
 
 function raise({ overruled }: Target, objection: Conflict | Warning): void {
@@ -233,6 +239,7 @@ export const saveEdit = (target: Target, edit: Edit) =>
     const isOfSeries = id !== undefined && opened.scope !== "this";
     const later = isOfSeries && !isUnchanged ? await catchUp(target, object, edit) : [];
     const writes = await writesFor(target, opened, edit);
+    for (const { to } of writes) if (to && target.repeatsAnswer) forceReply(to);
     const dropped =
       seen && isOfSeries && changesRule(edit)
         ? droppedDates(

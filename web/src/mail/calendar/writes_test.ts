@@ -27,11 +27,13 @@ class FakeRequest {
   onloadend = () => undefined;
   open = (method: string, href: string) => (this.target = { method, href });
   setRequestHeader = (name: string, value: string) => (this.headers[name] = value);
-  getResponseHeader = () => this.responseText;
+  getResponseHeader = (name: string) => (name === "ETag" ? this.responseText : this.sent);
+  private sent: string | null = null;
   send(body: string): void {
     const { method, href } = this.target;
     const write = () => {
       if (this.headers["If-Match"] !== objects.get(href)) return 412;
+      if (body?.includes("SCHEDULE-FORCE-SEND")) this.sent = "T";
       if (method === "PUT") objects.set(href, body);
       else objects.delete(href);
       return 204;
@@ -72,6 +74,14 @@ test("a change that comes between reading and writing is kept", async () => {
   faults = [(put) => (changeElsewhere("SUMMARY:Old", "SUMMARY:Theirs"), put())];
   await save(event, { location: "Mine" });
   assert.match(stored(), /SUMMARY:Theirs.*LOCATION:Mine/s);
+});
+
+test("a write tells whether it has caused mail, and a repeated answer asks for that", async () => {
+  const event = await begin({ organizer: { name: null, email: "a@a.test" }, attendees: [GUEST] });
+  for (const repeatsAnswer of [false, true]) {
+    const writes = await saveEdit({ ...targetOf(event, "all"), repeatsAnswer }, { before: event, after: event });
+    assert.equal(writes[0]?.hasSent, repeatsAnswer);
+  }
 });
 
 test("two changes of one field are a conflict, which tells the other's version and writes nothing", async () => {

@@ -34,7 +34,8 @@ export async function changeCard(href: string, change: (card: Line[]) => Line[])
     const stored = await get(href);
     if (!stored) throw new Deleted();
     try {
-      return await put(href, "text/vcard", writeCard(stamped(change(parseCard(stored.text)))), stored.etag);
+      await put(href, "text/vcard", writeCard(stamped(change(parseCard(stored.text)))), stored.etag);
+      return;
     } catch (error) {
       if (!isRefusal(error, "changed") || attempt === ATTEMPTS_MAX) throw error;
     }

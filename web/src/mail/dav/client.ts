@@ -118,10 +118,14 @@ export async function get(href: string): Promise<Version | undefined> {
   }
 }
 
-/** Replaces the version with this ETag. Without one, the object must not exist yet. */
-export async function put(href: string, type: string, text: string, etag?: string): Promise<void> {
+/**
+ * Replaces the version with this ETag. Without one, the object must not exist yet. Returns whether that has caused mail to
+ * a guest or an organizer.
+ */
+export async function put(href: string, type: string, text: string, etag?: string): Promise<boolean> {
   const condition: Record<string, string> = etag ? { "If-Match": etag } : { "If-None-Match": "*" };
-  await send("PUT", href, { headers: { "Content-Type": `${type}; charset=utf-8`, ...condition }, body: text });
+  const headers = { "Content-Type": `${type}; charset=utf-8`, ...condition };
+  return (await send("PUT", href, { headers, body: text })).getResponseHeader("Posthorn-Mail-Sent") === "T";
 }
 
 /** Succeeds if it is gone already, as it is when the response to an earlier attempt was lost. */
