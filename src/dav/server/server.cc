@@ -95,8 +95,14 @@ std::uint64_t MemoryOfBody(std::string_view body) {
   return 3 * body.size() + kItemBytes * std::min(items, kItemsMax);
 }
 
-Failure TooLarge(std::size_t bytes_max) {
-  return {413, fmt::format("The body may have at most {} bytes.", bytes_max)};
+// After a 413, DAVx5 would upload the same object in each sync, and never get further. After a 409 it drops the change.
+Failure TooLarge(const http::Request& request, std::size_t bytes_max) {
+  std::string message = fmt::format("The body may have at most {} bytes.", bytes_max);
+  if (request.method != "PUT") return {413, std::move(message)};
+  const bool is_card = ParsePath(http::PathOf(request.target)).value_or(Path()).area == Area::kAddressBooks;
+  Failure failure = FailureOf({vobject::Flaw::kTooLarge, std::move(message)}, is_card);
+  failure.status = 409;
+  return failure;
 }
 
 // This comes before the target is looked up, so that a slow client cannot keep a right that has been revoked.
@@ -110,7 +116,7 @@ Task<Outcome<>> ReadBody(Call* call) {
   for (;;) {
     // A declared size is held at once, so that a request is seldom refused halfway.
     const std::uint64_t size = stream->size_bytes().value_or(body.size());
-    if (size > bytes_max) co_return TooLarge(bytes_max);
+    if (size > bytes_max) co_return TooLarge(call->request, bytes_max);
     CO_RETURN_IF_ERROR(call->memory->CheckInTime());
     CO_RETURN_IF_ERROR(co_await call->Hold(2 * size));
     const base::Result<std::string> piece = co_await stream->Read();
@@ -153,7 +159,7 @@ Task<Reply> Dispatch(Call* call) {
     co_return Failure{405, "This resource does not allow that method."};
   if (method == nullptr) co_return creates ? Failure{403, "That cannot be created here."} : NoSuchResource();
   if (call->request.headers.Count("If") > 0) CO_RETURN_IF_ERROR(co_await CheckIfField(call));
-  if (call->request.body.size() > method->body_bytes_max) co_return TooLarge(method->body_bytes_max);
+  if (call->request.body.size() > method->body_bytes_max) co_return TooLarge(call->request, method->body_bytes_max);
   co_return co_await method->serve(call);
 }
 
