@@ -300,6 +300,7 @@ posthorn_e2e(dav_sharing dav/sharing_test.py MODULES accounts admin/calendars co
 posthorn_e2e(dav_storage dav/storage_test.py MODULES collections store/collections jmap/push dav/server scheduling)
 posthorn_e2e(webmail_calendar webmail/calendar_test.py MODULES ${webmail} dav/server scheduling)
 posthorn_e2e(dav_invitations dav/invitations_test.py MODULES scheduling vobject/itip deliver/local jmap/submission collections)
+posthorn_e2e(dav_agreement dav/agreement_test.py MODULES scheduling vobject/itip dav/server)
 posthorn_e2e(webmail_contacts webmail/contacts_test.py MODULES ${webmail} dav/server)
 posthorn_e2e(webmail_invitation webmail/invitation_test.py MODULES ${webmail} dav/server scheduling)
 posthorn_e2e(webmail_language webmail/language_test.py MODULES web/src/core web/src/shell web/texts)
