@@ -34,7 +34,7 @@ class Departure {
     if (!stored && stored.error().code() == base::Errc::kCorrupt) co_return false;
     ASSIGN_OR_CO_RETURN(itip::Meeting meeting, std::move(stored));
     if (meeting.organizer() == nullptr) co_return false;
-    CO_RETURN_IF_ERROR(co_await UpdateAddresses(world_, &roster_, leaver_.id, &meeting));
+    CO_RETURN_IF_ERROR(co_await UpdateAddresses(world_, &roster_, {.owner = leaver_.id}, &meeting));
     const itip::ChangeContext context = roster_.ContextOf(leaver_.address);
     const bool is_on = !meeting.IsOver(context.now) && !itip::IsCancelled(meeting.parts().begin()->second);
     if (!is_on || !context.is_own(itip::AddressOf(meeting.organizer())) ||
@@ -71,7 +71,7 @@ class Departure {
     ASSIGN_OR_CO_RETURN(const OwnCalendars calendars, co_await OwnCalendars::Open(world_, successor_->id));
     Located at = calendars.FindByUid(uid);
     ASSIGN_OR_CO_RETURN(itip::Meeting copy, co_await ReadMeeting(world_, at));
-    CO_RETURN_IF_ERROR(co_await UpdateAddresses(world_, &roster_, successor_->id, &copy));
+    CO_RETURN_IF_ERROR(co_await UpdateAddresses(world_, &roster_, {.owner = successor_->id}, &copy));
     const std::string organizer = itip::AddressOf(copy.organizer());
     if (at.object != nullptr && organizer != itip::AddressOf(meeting->organizer()) && organizer != successor_->address)
       co_return std::nullopt;

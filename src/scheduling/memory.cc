@@ -26,6 +26,10 @@ Task<Result<Memory>> Memory::OfMove(gateway::Client* mail, store::AccountId acco
   return Read(mail, account, "moves", std::move(uid));
 }
 
+Task<Result<Memory>> Memory::OfPrivacy(gateway::Client* mail, store::AccountId account, std::string uid) {
+  return Read(mail, account, "private", std::move(uid));
+}
+
 Task<Result<Memory>> Memory::OfBookings(gateway::Client* mail, store::AccountId account) {
   return Read(mail, account, "bookings", "");
 }

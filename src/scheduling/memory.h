@@ -48,6 +48,8 @@ class Memory {
                                                        std::string address);
   // In the place of a floor, the memory of a move has the number of an account and a time (Move::Begin).
   static async::Task<base::Result<Memory>> OfMove(gateway::Client* mail, store::AccountId account, std::string uid);
+  // This one has a floor if the meeting was private when the account, as a guest, deleted it.
+  static async::Task<base::Result<Memory>> OfPrivacy(gateway::Client* mail, store::AccountId account, std::string uid);
   // This one only serves to put the account's bookings in an order (OwnCalendars::Guard).
   static async::Task<base::Result<Memory>> OfBookings(gateway::Client* mail, store::AccountId account);
 

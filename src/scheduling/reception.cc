@@ -67,10 +67,12 @@ class Reception::Attempt {
       std::vector changes{memory.Remember(*applied_.floor)};
       CO_RETURN_IF_ERROR(co_await world_->mail()->ChangeValues(owner_.id, std::move(changes)));
     }
+    if (at_.object == nullptr && applied_.calendar && memory.floor()) CO_RETURN_IF_ERROR(co_await RestorePrivacy());
     if (is_room_ && applied_.calendar && !IsFromAttendee()) MaskIfPrivate(&*applied_.calendar);
     ASSIGN_OR_CO_RETURN(const bool is_from_room, co_await IsReplyOfRoom());
     CO_RETURN_IF_ERROR(React(is_from_room));
     if (!applied_.calendar) co_return MakeReceipt(stored_, name);
+    NoteFormerAddresses(*world_, roster_, &*applied_.calendar);
     Receipt receipt = MakeReceipt(itip::Meeting(*applied_.calendar), name);
     ASSIGN_OR_CO_RETURN(receipt.name, co_await Store(&*applied_.calendar));
     if (is_room_ && message_.method == "REQUEST")
@@ -91,8 +93,19 @@ class Reception::Attempt {
     ASSIGN_OR_CO_RETURN(stored_, co_await ReadMeeting(world_, at_));
     ASSIGN_OR_CO_RETURN(const accounts::Profile profile, co_await accounts::ReadProfile(world_->mail(), owner_));
     is_room_ = profile.is_room;
-    CO_RETURN_IF_ERROR(co_await UpdateAddresses(world_, &roster_, owner_.id, &stored_));
+    const Parties parties{.owner = owner_.id, .author = roster_.IdOfOwner(mail_->author_)};
+    CO_RETURN_IF_ERROR(co_await UpdateAddresses(world_, &roster_, parties, &stored_));
     co_return co_await roster_.Add(std::vector(1, owner_.address));
+  }
+
+  // A meeting that was private when its guest deleted it returns as a private one.
+  Task<Result<>> RestorePrivacy() {
+    ASSIGN_OR_CO_RETURN(const Memory memory, co_await Memory::OfPrivacy(world_->mail(), owner_.id, message_.uid));
+    if (!memory.floor() || !applied_.calendar) co_return Result<>();
+    for (vobject::Component& part : applied_.calendar->components) {
+      if (vobject::IsEventOrTask(part) && !vobject::HasPrivateClass(part)) part.Set("CLASS", "PRIVATE");
+    }
+    co_return Result<>();
   }
 
   // The sender may be outside, or may have reached the room through a list.

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "scheduling/former_addresses.h"
 #include "scheduling/own_calendars.h"
 #include "scheduling/writes.h"
 #include "vobject/object.h"
@@ -50,9 +51,18 @@ void TakePresentAnswers(const vobject::Component* present, bool is_over, vobject
 Task<Result<Reversion>> RevertEvent(const World* world, Located at, std::string bytes) {
   const Result<itip::Meeting> stored = co_await ReadMeeting(world, at);
   if (!stored && stored.error().code() != Errc::kCorrupt) co_return base::Error(stored.error());
-  const itip::Meeting present = stored.value_or(itip::Meeting());
+  itip::Meeting present = stored.value_or(itip::Meeting());
   ASSIGN_OR_CO_RETURN(vobject::Component calendar, vobject::Parse(bytes));
-  const itip::Meeting earlier(std::move(calendar));
+  itip::Meeting earlier(std::move(calendar));
+  const itip::Parts as_kept = earlier.parts();
+  Roster roster(world);
+  for (itip::Meeting* const version : {&earlier, &present}) {
+    if (version->organizer() == nullptr) continue;
+    const Result<NewAddresses> renamed =
+        co_await UpdateAddresses(world, &roster, {.owner = at.calendar->account()}, version);
+    if (!renamed && renamed.error().code() == Errc::kLimit) co_return Reversion::kRefused;
+    CO_RETURN_IF_ERROR(renamed);
+  }
   if (IsSupersededByOrganizer(earlier, present)) co_return Reversion::kRefused;
   const bool is_over = earlier.IsOver(world->Now());
   itip::Parts parts = earlier.parts();
@@ -60,10 +70,14 @@ Task<Result<Reversion>> RevertEvent(const World* world, Located at, std::string 
     TakePresentAnswers(present.At(key), is_over, &part);
     if (!vobject::HasPrivateClass(part) && at.object->summary.is_private) part.Set("CLASS", "PRIVATE");
   }
-  if (parts != earlier.parts()) bytes = vobject::Write(itip::Join(earlier.frame(), std::move(parts)));
+  if (parts != as_kept) bytes = vobject::Write(itip::Join(earlier.frame(), std::move(parts)));
   auto object = vobject::ReadCalendarObject(bytes);
   if (!object) co_return Reversion::kRefused;
-  Write write{.calendar = at.calendar, .name = at.object->name, .user = at.calendar->account(), .keeps_answers = true};
+  Write write{.calendar = at.calendar,
+              .name = at.object->name,
+              .user = at.calendar->account(),
+              .keeps_answers = true,
+              .leaves_cancelled = true};
   const auto put = co_await PutObject(world, std::move(write), std::move(bytes), *std::move(object));
   // A meeting that needs too many invitations must not stop the others.
   if (!put && put.error().code() != Errc::kLimit) co_return base::Error(put.error());

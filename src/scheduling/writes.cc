@@ -84,6 +84,11 @@ class CalendarWrite {
       }
     }
     CO_RETURN_IF_ERROR(co_await Schedule());
+    const bool is_guests = !roster_.IsOf(owner_.address)(itip::AddressOf(before_.organizer()));
+    if (is_guests && write_.calendar->Find(write_.name)->summary.is_private) {
+      ASSIGN_OR_CO_RETURN(const Memory memory, co_await Memory::OfPrivacy(world_->mail(), owner_.id, uid_));
+      transaction_.values.push_back(memory.Remember());
+    }
     const bool cancels = !sending_.messages.empty() && sending_.messages.front().calendar.Has("METHOD", "CANCEL");
     if (cancels) CO_RETURN_IF_ERROR(co_await move.Begin(&transaction_));
     co_return Result<>();
@@ -201,7 +206,9 @@ class CalendarWrite {
     }
     sending_.client_ip = write_.client_ip;
     if (before_.organizer() != nullptr) {
-      ASSIGN_OR_CO_RETURN(const NewAddresses renamed, co_await UpdateAddresses(world_, &roster_, owner_.id, &before_));
+      stored_organizer_ = itip::AddressOf(before_.organizer());
+      ASSIGN_OR_CO_RETURN(const NewAddresses renamed,
+                          co_await UpdateAddresses(world_, &roster_, {.owner = owner_.id}, &before_));
       ReplaceAddresses(renamed, &calendar_);
     }
     const itip::Meeting sent(calendar_);
@@ -235,6 +242,8 @@ class CalendarWrite {
   }
 
   Task<Result<MaybeRefused>> Schedule() {
+    if (roster_.IsOf(owner_.address)(itip::AddressOf(before_.organizer())))
+      RemoveFormerMembers(roster_, &before_, &calendar_);
     const itip::Meeting after(calendar_);
     const std::string organizer =
         itip::AddressOf(after.organizer() != nullptr ? after.organizer() : before_.organizer());
@@ -243,7 +252,15 @@ class CalendarWrite {
     itip::ChangeContext context = roster_.ContextOf(owner_.address);
     context.keeps_answers = write_.keeps_answers || has_former();
     context.sends_reply = write_.sends_reply;
-    if (context.is_own(organizer)) context.floor = memory.floor();
+    if (context.is_own(organizer)) {
+      ASSIGN_OR_CO_RETURN(context.floor, co_await FindFloor(&memory, organizer));
+    }
+    if (write_.leaves_cancelled && IsCancelledForGuests(context.floor)) {
+      is_scheduled_ = true;
+      // The organizer's address may have just changed, and the floor is found by it.
+      transaction_.values.push_back(memory.Remember(context.floor.value_or(itip::Version())));
+      co_return std::nullopt;
+    }
     Result<itip::Plan> plan = PlanChange(before_, after, context);
     if (!plan && plan.error().code() == Errc::kDenied)
       co_return Refused{"allowed-attendee-scheduling-object-change", plan.error().message(), true};
@@ -255,7 +272,23 @@ class CalendarWrite {
     if (plan->calendar) calendar_ = *std::move(plan->calendar);
     if (plan->floor) transaction_.values.push_back(memory.Remember(*plan->floor));
     sending_.messages = std::move(plan->messages);
+    if (!sending_.messages.empty()) NoteFormerAddresses(*world_, roster_, &calendar_);
     co_return std::nullopt;
+  }
+
+  // The meeting may have been deleted under the address that its organizer had before a rename.
+  Task<Result<std::optional<itip::Version>>> FindFloor(const Memory* memory, std::string organizer) const {
+    if (memory->floor() || !roster_.IsOf(owner_.address)(itip::AddressOf(before_.organizer())) ||
+        stored_organizer_ == organizer)
+      co_return memory->floor();
+    ASSIGN_OR_CO_RETURN(const Memory former,
+                        co_await Memory::OfMeeting(world_->mail(), owner_.id, uid_, stored_organizer_));
+    co_return former.floor();
+  }
+
+  // Says whether the stored meeting has been brought back after its deletion, and no change has been sent since.
+  bool IsCancelledForGuests(const std::optional<itip::Version>& floor) const {
+    return floor && itip::StampOf(before_.organizer(), itip::kSentParameter) < floor->stamp;
   }
 
   Task<Result<MaybeRefused>> CheckOtherObjects() {
@@ -281,6 +314,7 @@ class CalendarWrite {
   store::Account owner_;
   std::string uid_;
   itip::Meeting before_;
+  std::string stored_organizer_;        // That of `before_`, unless a rename has replaced the address.
   vobject::Component calendar_;         // What will be stored. It is empty for a delete.
   bool is_new_with_organizer_ = false;  // The name is new, though the meeting need not be.
   bool is_scheduled_ = false;

@@ -24,6 +24,8 @@ struct Write {
   bool keeps_answers = false;
   // Of a delete: false if it has "Schedule-Reply: F" (RFC 6638 §8.1).
   bool sends_reply = true;
+  // Of a put: a meeting that was brought back after its deletion stays cancelled for its guests.
+  bool leaves_cancelled = false;
   // A put under a new name is the next version of this object of the same account, which it deletes.
   Located former{};
 };

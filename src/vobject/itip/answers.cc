@@ -79,7 +79,7 @@ class AnswerKeeping {
       // A member of a list is no guest, but answers like one.
       if (!IsGuest(address, *attendee, context_) && attendee->FindParameter("MEMBER") == nullptr) continue;
       CopyParameter("SCHEDULE-STATUS", LineAmong(stored, address), attendee);
-      for (const std::string_view name : {kReceivedParameter, kAuthorParameter, kRefusedParameter})
+      for (const std::string_view name : {kReceivedParameter, kAuthorParameter, kRefusedParameter, kAccountParameter})
         CopyParameter(name, LineAmong(stored, address), attendee);
       attendee->RemoveParameter(kFormerAnswersParameter);
       const std::string answer = has_stayed && given.contains(address)

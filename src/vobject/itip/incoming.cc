@@ -60,7 +60,7 @@ Applied NothingNew(const Meeting& sent, const Meeting& stored) {
 
 // An override has a SEQUENCE of its own, which begins again when it is removed and made anew. Posthorn's messages have
 // strictly increasing DTSTAMPs, which decide then. For an override that is not stored, the series stands in.
-bool IsNews(const Incoming& message, InstanceKey key, const Meeting& stored) {
+bool IsNews(const Incoming& message, InstanceKey key, const Meeting& stored, const IncomingContext& context) {
   const Version version = VersionOf(message.meeting.parts().at(key));
   const Component* const old = stored.At(key);
   const Component* const series = stored.series();
@@ -70,6 +70,9 @@ bool IsNews(const Incoming& message, InstanceKey key, const Meeting& stored) {
   // Another organizer may count anew, and an imported event has the DTSTAMP of its export.
   const std::string organizer = AddressOf(stored.organizer());
   if (is_later && organizer != AddressOf(message.meeting.organizer())) return true;
+  // Another sender may have raised SEQUENCE without the organizer's knowledge.
+  const bool has_other_sender = !organizer.empty() && stored.organizer()->FindParameter(kAuthorParameter) != nullptr;
+  if (is_later && has_other_sender && context.is_authors(organizer)) return true;
   if (organizer.empty() && version.sequence >= VersionOf(*old).sequence) return true;
   if (key == kSeries) return version > VersionOf(*old);
   if (message.is_from_posthorn || (series != nullptr && IsCancelled(*series))) return is_later;
@@ -143,9 +146,9 @@ class Request {
       if (version.sequence < floor.sequence || version.stamp < floor.stamp) return Applied::Of(Effect::kDeleted);
     }
     Parts parts = sent_.parts();
-    has_series_ = sent_.series() != nullptr && IsNews(message_, kSeries, stored_);
+    has_series_ = sent_.series() != nullptr && IsNews(message_, kSeries, stored_, context_);
     std::erase_if(parts, [this](const auto& keyed) {
-      if (!has_series_) return !IsNews(message_, keyed.first, stored_);
+      if (!has_series_) return !IsNews(message_, keyed.first, stored_, context_);
       return keyed.first != kSeries && IsStoredLater(keyed.first);
     });
     if (parts.empty()) return NothingNew(sent_, stored_);
@@ -154,7 +157,7 @@ class Request {
       usual_answer_ = FindAnswer(stored_, kSeries, context_.is_own);
     for (auto& [key, part] : parts) Adopt(key, &part);
     parts.merge(kept);
-    KeepOwnParts(stored_, &parts);
+    KeepOwnParts(stored_, &parts, ShiftBetween(stored_, sent_));
     SetOrganizer(NextOrganizer(sent_, stored_, context_), &parts);
     return Applied::Of(stored_.parts().empty() ? Effect::kAdded : Effect::kUpdated,
                        Join(FrameFor(sent_, stored_), std::move(parts)));
@@ -182,6 +185,9 @@ class Request {
         kept.emplace(key, part);
       } else if (usual != nullptr && !IsCancelled(part) && stored_.TimesOf(part) == sent_.TimesOf(*usual)) {
         parts->emplace(key, *usual);
+      } else if (usual == nullptr && key && !IsCancelled(part) && HasOwnParts(stored_, key)) {
+        const InstanceKey next = *key + ShiftBetween(stored_, sent_);
+        if (sent_.Derive(next) != nullptr && stored_.At(next) == nullptr) parts->emplace(next, *sent_.Derive(next));
       }
     }
     return kept;
@@ -260,7 +266,7 @@ Applied ApplyCancel(const Incoming& message, const Meeting& stored, const Incomi
   if (FindDoubt(sent, stored, context) != Doubt::kNone) SetOrganizer(NextOrganizer(sent, stored, context), &parts);
   const Parts before = parts;
   for (const auto& [key, part] : sent.parts()) {
-    if (!IsNews(message, key, stored)) continue;
+    if (!IsNews(message, key, stored, context)) continue;
     const Version version = VersionOf(part);
     if (const Component* const old = stored.At(key)) {
       Component& cancelled = parts.emplace(key, *old).first->second;

@@ -295,6 +295,13 @@ TEST_F(Invitations, TheMailOfAHandOverCanBeAnsweredButGivesItsSenderNoFurtherSay
   EXPECT_EQ(ApplyWithCatAsOrganizer(handed, context).code, "not_organizer");
 }
 
+TEST_F(Invitations, TheOrganizersLaterUpdateCountsAfterAnotherSendersGreaterSequence) {
+  const std::string others = MessageText("REQUEST", PartText(kWeekly, "bob", "SEQUENCE:5|DTSTAMP:20270201T120000Z"));
+  EXPECT_EQ(bob_.Receive(others, "eve@a.test", Consent::kNamed), "updated");
+  ann_.Put(PartText(kWeekly, "ann bob cat", "SUMMARY:Other"));
+  EXPECT_EQ(bob_.Hear(ann_), "updated");
+}
+
 TEST_F(Invitations, AHandOverDoesNotEnterOrLeaveTheSite) {
   for (const bool is_ann_here : {false, true}) {
     for (const bool is_cat_here : {false, true}) {

@@ -34,6 +34,7 @@ inline constexpr std::string_view kSentParameter = "X-POSTHORN-SENT";
 // On ORGANIZER or ATTENDEE, this is another sender of that person's mail, as IncomingContext::author names it.
 inline constexpr std::string_view kAuthorParameter = "X-POSTHORN-FROM";
 // On ORGANIZER, this is the id of the account here that had the address when the last REQUEST was applied.
+// An ATTENDEE has it too if its address may pass to another account (scheduling::NoteFormerAddresses).
 inline constexpr std::string_view kAccountParameter = "X-POSTHORN-ACCOUNT";
 // On ORGANIZER, this is another sender whose mail has brought the meeting or its new organizer: somebody who has
 // forwarded it, or has handed it over.

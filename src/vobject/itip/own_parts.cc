@@ -122,13 +122,14 @@ void KeepOwnParts(const Component& stored, Component* part) {
   TakeItems(stored, survives, part);
 }
 
-void KeepOwnParts(const Meeting& stored, Parts* parts) {
+void KeepOwnParts(const Meeting& stored, Parts* parts, std::chrono::seconds shift) {
   if (stored.parts().empty()) return;
   // A sender can have one huge property copied into thousands of new dates. An object of this size is never stored.
   constexpr std::size_t kCopiedBytesMax = 8 * kObjectBytesMax;
   std::size_t bytes = 0;
   for (auto& [key, part] : *parts) {
-    const Component* const old = stored.At(key);
+    const Component* old = stored.At(key);
+    if (old == nullptr && key) old = stored.At(*key - shift);
     KeepOwnParts(old != nullptr ? *old : stored.parts().begin()->second, &part);
     bytes += Write(part).size();
     if (bytes > kCopiedBytesMax) break;
@@ -137,6 +138,21 @@ void KeepOwnParts(const Meeting& stored, Parts* parts) {
   const auto is_private = [](const auto& keyed) { return HasPrivateClass(keyed.second); };
   if (std::ranges::none_of(stored.parts(), is_private) || std::ranges::any_of(*parts, is_private)) return;
   for (auto& [key, part] : *parts) part.Set("CLASS", "PRIVATE");
+}
+
+bool HasOwnParts(const Meeting& stored, InstanceKey key) {
+  const Component* const usual = stored.Derive(key);
+  if (usual == nullptr) return false;
+  Component part = *usual;
+  KeepOwnParts(*stored.At(key), &part);
+  return part != *usual;
+}
+
+std::chrono::seconds ShiftBetween(const Meeting& before, const Meeting& after) {
+  if (before.series() == nullptr || after.series() == nullptr) return {};
+  const std::optional<Time> from = before.TimesOf(*before.series()).start;
+  const std::optional<Time> to = after.TimesOf(*after.series()).start;
+  return from && to ? *to - *from : std::chrono::seconds();
 }
 
 void CopyAnswer(const Property& from, Property* to) {

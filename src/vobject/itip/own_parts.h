@@ -2,6 +2,7 @@
 // what survives the organizer's messages. These are pure functions. docs/reference/calendars.md, "Invitations"
 #pragma once
 
+#include <chrono>
 #include <set>
 
 #include "vobject/itip/meeting.h"
@@ -13,7 +14,12 @@ void KeepOrganizersParts(Component stored, const AddressTest& is_own, Component*
 // Gives `part`, which comes from the organizer, all that is the attendee's own in `stored`, except the answer.
 void KeepOwnParts(const Component& stored, Component* part);
 // Does the same for all parts of a new version. If any part of `stored` is private, one of `parts` will be.
-void KeepOwnParts(const Meeting& stored, Parts* parts);
+// A date that `stored` lacks gets what belongs to the one that was `shift` earlier.
+void KeepOwnParts(const Meeting& stored, Parts* parts, std::chrono::seconds shift = {});
+// Says whether the attendee has given that date something, other than an answer, that its series lacks.
+bool HasOwnParts(const Meeting& stored, InstanceKey key);
+// Returns how far the series has moved, or 0 if either version has none.
+std::chrono::seconds ShiftBetween(const Meeting& before, const Meeting& after);
 // Copies PARTSTAT and what goes with it.
 void CopyAnswer(const Property& from, Property* to);
 

@@ -41,7 +41,7 @@ TEST_F(Invitations, MailRaisesPrivacyAndNeverLowersIt) {
 
 TEST_F(Invitations, AMeetingStaysPrivateWhenItsPrivateDateIsGone) {
   bob_.Edit(second_, [](Component* part) { part->Set("CLASS", "PRIVATE"); });
-  ann_.Edit(kSeries, MoveToAfternoon);
+  ann_.Edit(kSeries, [](Component* part) { part->Set("RRULE", "FREQ=WEEKLY;INTERVAL=2"); });
   bob_.Hear(ann_);
   EXPECT_TRUE(HasPrivateClass(*bob_.stored().series()));
 }
@@ -94,6 +94,15 @@ TEST_F(Invitations, ADeletedDateThatWasMovedAloneStaysAwayWhenItsSeriesMoves) {
   bob_.Hear(ann_);
   EXPECT_EQ(bob_.March(), "0301T11 0315T11 0322T11");
   EXPECT_EQ(Agreed(bob_, InstantAt("20270308T110000Z")), kDeclined);
+}
+
+TEST_F(Invitations, TheColourOfOneDateMovesWithItsSeries) {
+  bob_.Edit(second_, [](Component* part) { part->Set("COLOR", "red"); });
+  ann_.Put(PartText(kWeeklyLater, "ann bob cat"));
+  bob_.Hear(ann_);
+  EXPECT_EQ(bob_.March(), "0301T11 0308T11 0315T11 0322T11");
+  EXPECT_EQ(bob_.stored().At(InstantAt("20270308T110000Z"))->Value("COLOR"), "red");
+  EXPECT_EQ(bob_.stored().series()->Value("COLOR"), "");
 }
 
 TEST_F(Invitations, ADateKeepsItsAnswersBesideACancelledOneAtTheSameTime) {

@@ -8,6 +8,7 @@ import os
 import pathlib
 import re
 import sys
+import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from dav.dav_case import DavCase
@@ -205,6 +206,94 @@ class AccountEventsTest(DavCase):
         self.await_subjects("bob.new@example.test", "Invitation: Talk", "Updated invitation: Longer talk", "Invitation: Taken over")
         self.assertIn("SUMMARY:Longer talk", lines_of(bob, "talk"))
 
+    def give_away(self, address: str, new: str) -> DavClient:
+        """Renames the user, and gives the address to a new one. Returns the client of the first."""
+        self.posthorn("user", "rename", address, new)
+        self.posthorn("alias", "remove", address)
+        self.add(address)
+        return self.dav(new)
+
+    def retitle(self, client: DavClient, uid: str, title: str) -> None:
+        path = f"{CALENDAR}{uid}.ics"
+        client.store(path, re.sub(rb"SUMMARY:.*", f"SUMMARY:{title}\r".encode(), client.get(path)))
+
+    def test_the_next_owner_of_a_guests_address_does_not_get_the_meeting(self) -> None:
+        for uid in ("before", "between"):
+            self.alice.store(f"{CALENDAR}{uid}.ics", meeting(uid, "Talk"))
+            self.await_line(self.bob, uid, "SUMMARY:Talk")
+        time.sleep(1)  # Messages are stamped in whole seconds.
+        self.posthorn("user", "rename", BOB, "bob.new@example.test")
+        bob = self.dav("bob.new@example.test")
+        self.retitle(self.alice, "between", "Longer talk")
+        self.await_line(bob, "between", "SUMMARY:Longer talk")
+        self.posthorn("alias", "remove", BOB)
+        self.add(BOB)
+        for uid in ("before", "between"):
+            accept(bob, uid)
+            self.await_line(self.alice, uid, "PARTSTAT=ACCEPTED")
+            self.retitle(self.alice, uid, "Salary")
+            self.await_line(bob, uid, "SUMMARY:Salary")
+        self.assertEqual((self.dav(BOB).objects(), self.mails(BOB)), ({}, {}))
+
+    def test_an_account_id_that_a_client_makes_up_tells_no_address(self) -> None:
+        self.alice.store(CALENDAR + "talk.ics", meeting("talk", "Talk"))
+        self.await_line(self.bob, "talk", "X-POSTHORN-ACCOUNT")
+        forged = lines(*lines_of(self.bob, "talk")).replace(ALICE.encode(), b"nobody@example.test").replace(BOB.encode(), CAROL.encode())
+        carol = self.dav(CAROL)
+        for _ in range(2):
+            carol.store(CALENDAR + "talk.ics", forged)
+        self.assertNotIn(ALICE, "".join(lines_of(carol, "talk")))
+
+    def test_deleted_and_earlier_versions_of_meetings_outlast_the_organizers_address(self) -> None:
+        for uid in ("deleted", "spoilt"):
+            self.alice.store(f"{CALENDAR}{uid}.ics", meeting(uid, "Talk"))
+            self.await_line(self.bob, uid, "SUMMARY:Talk")
+        self.alice.delete(CALENDAR + "deleted.ics")
+        self.await_line(self.bob, "deleted", "STATUS:CANCELLED")
+        alice = self.give_away(ALICE, RENAMED)
+        self.retitle(alice, "spoilt", "Wrong")
+        self.await_line(self.bob, "spoilt", "SUMMARY:Wrong")
+        self.posthorn("calendar", "undelete", RENAMED, "--since", "1h", "--replace")
+        self.await_line(self.bob, "spoilt", "SUMMARY:Talk")
+        self.retitle(alice, "deleted", "Back on")
+        self.await_line(self.bob, "deleted", "SUMMARY:Back on")
+        self.assertNotIn("STATUS:CANCELLED", lines_of(self.bob, "deleted"))
+
+    def test_an_earlier_version_of_a_cancelled_meeting_invites_nobody(self) -> None:
+        self.alice.store(CALENDAR + "talk.ics", meeting("talk", "Talk"))
+        self.retitle(self.alice, "talk", "Longer talk")
+        self.alice.delete(CALENDAR + "talk.ics")
+        self.await_line(self.bob, "talk", "STATUS:CANCELLED")
+        self.posthorn("calendar", "undelete", ALICE, "--since", "1h")
+        self.posthorn("calendar", "undelete", ALICE, "--since", "1h", "--replace")
+        self.assertIn("SUMMARY:Talk", lines_of(self.alice, "talk"))
+        self.alice.store(CALENDAR + "later.ics", meeting("later", "Later"))
+        self.await_line(self.bob, "later", "SUMMARY:Later")
+        self.assertIn("STATUS:CANCELLED", lines_of(self.bob, "talk"))
+
+    def test_a_member_who_has_answered_and_left_the_list_gets_a_cancellation(self) -> None:
+        self.posthorn("list", "add", "staff@example.test", BOB, CAROL)
+        self.alice.store(CALENDAR + "talk.ics", meeting("talk", "Talk").replace(BOB.encode(), b"staff@example.test"))
+        self.await_line(self.bob, "talk", "SUMMARY:Talk")
+        accept(self.bob, "talk")
+        self.await_line(self.alice, "talk", "PARTSTAT=ACCEPTED")
+        self.posthorn("list", "remove", "staff@example.test", BOB)
+        self.retitle(self.alice, "talk", "Salary")
+        self.await_line(self.dav(CAROL), "talk", "SUMMARY:Salary")
+        self.await_line(self.bob, "talk", "STATUS:CANCELLED")
+        self.assertIn("SUMMARY:Talk", lines_of(self.bob, "talk"))
+        self.assertNotIn(BOB, "".join(lines_of(self.alice, "talk")))
+
+    def test_a_private_invitation_that_was_deleted_returns_as_a_private_one(self) -> None:
+        self.alice.store(CALENDAR + "talk.ics", meeting("talk", "Talk"))
+        self.await_line(self.bob, "talk", "SUMMARY:Talk")
+        (path,) = self.bob.etags()
+        self.bob.store(path, self.bob.get(path).replace(b"SUMMARY:", b"CLASS:PRIVATE\r\nSUMMARY:"))
+        self.bob.delete(path)
+        self.alice.store(CALENDAR + "talk.ics", meeting("talk", "Talk", start="20990302T090000Z"))
+        self.await_line(self.bob, "talk", "DTSTART:20990302")
+        self.assertIn("CLASS:PRIVATE", lines_of(self.bob, "talk"))
+
     def test_offboarding_hands_meetings_over_or_cancels_them(self) -> None:
         self.alice.store(CALENDAR + "talk.ics", meeting("talk", "Talk"))
         self.alice.store(CALENDAR + "past.ics", meeting("past", "Past", start="20200301T090000Z"))
@@ -251,11 +340,9 @@ class AccountEventsTest(DavCase):
         self.alice.store(CALENDAR + "alias.ics", meeting("alias", "Alias").replace(ALICE.encode(), b"boss@example.test"))
         self.await_subjects(BOB, "Invitation: Talk", "Invitation: Alias")
         self.posthorn("alias", "remove", "boss@example.test")
-        self.posthorn("user", "rename", ALICE, RENAMED)
-        self.posthorn("alias", "remove", ALICE)
-        self.add(ALICE)
+        alice = self.give_away(ALICE, RENAMED)
         for uid in ("talk", "alias"):
-            self.dav(RENAMED).delete(f"{CALENDAR}{uid}.ics")
+            alice.delete(f"{CALENDAR}{uid}.ics")
             self.await_line(self.bob, uid, "STATUS:CANCELLED")
 
     def test_an_undeleted_meeting_claims_no_answers_and_a_removal_warns_of_it(self) -> None:

@@ -36,7 +36,7 @@ constexpr std::size_t kRunsSearchedMax = 10;
 
 std::string Summary(const RestoreReport& report, const std::string& run) {
   const ImportReport& mail = report.mail;
-  if (!report.HasChanges() && mail.failed == 0) {
+  if (!report.HasChanges() && mail.failed == 0 && report.collections.not_replaced == 0) {
     return fmt::format("nothing to restore: the account has all that was asked for ({}) from backup {}\n",
                        base::Counted(mail.were_there, "mail"), run);
   }

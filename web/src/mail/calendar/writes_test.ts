@@ -77,7 +77,7 @@ test("a change that comes between reading and writing is kept", async () => {
 });
 
 test("a write tells whether it has caused mail, and a repeated answer asks for that", async () => {
-  const event = await begin({ organizer: { name: null, email: "a@a.test" }, attendees: [GUEST] });
+  const event = await begin({ organizer: { ...GUEST, email: "a@a.test" }, attendees: [GUEST] });
   for (const repeatsAnswer of [false, true]) {
     const writes = await saveEdit({ ...targetOf(event, "all"), repeatsAnswer }, { before: event, after: event });
     assert.equal(writes[0]?.hasSent, repeatsAnswer);
