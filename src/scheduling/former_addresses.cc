@@ -66,7 +66,7 @@ store::AccountId FindFormerOwner(const World& world, const Roster& roster, const
     // A removed alias leaves no tenure. A client can write any id, and must not learn a stranger's address by that.
     const bool is_party = id == parties.owner || id == parties.author;
     if (std::ranges::count(ended, id, account_of) == 0 && !(is_invalid && is_party)) return {};
-  } else {
+  } else if (!ended.empty()) {
     id = accounts::LatestIdOf(table, FindFormerAttendee(world, meeting, address, ended));
     const bool is_gone = is_invalid || !world.addresses()->IsOwnDomain(mail::DomainOf(address));
     if (id == store::AccountId() && is_gone && ended.size() == 1) id = account_of(ended.front());
@@ -109,17 +109,28 @@ void NoteFormerAddresses(const World& world, const Roster& roster, vobject::Comp
 }
 
 void RemoveFormerMembers(const Roster& roster, itip::Meeting* stored, vobject::Component* next) {
-  const auto has_left = [&roster](const vobject::Property& attendee) {
+  std::set<std::string> invited;
+  for (const auto& [key, part] : stored->parts()) {
+    for (const auto& [address, attendee] : itip::AttendeesOf(part)) {
+      if (itip::IsScheduledByServer(*attendee)) invited.insert(address);
+    }
+  }
+  std::set<std::string> stayers;
+  const auto has_left = [&](const vobject::Property& attendee) {
     const std::string list = itip::AddressOfUri(attendee.ParameterValue("MEMBER"));
-    if (list.empty() || itip::IsScheduledByServer(attendee)) return false;
+    if (itip::IsScheduledByServer(attendee) || !roster.Knows(list)) return false;
     const std::string account(roster.OwnerOf(itip::AddressOf(&attendee)));
-    return !account.empty() && roster.IsHere(list) && !roster.Reaches(account)(list);
+    if (account.empty() || stayers.contains(account)) return false;
+    const itip::AddressTest reaches = roster.Reaches(account);
+    if (!reaches(list) && std::ranges::none_of(invited, reaches)) return true;
+    stayers.insert(account);
+    return false;
   };
   std::set<std::string> leavers;
   itip::Parts parts = stored->parts();
   for (auto& [key, part] : parts) {
     for (vobject::Property* const attendee : part.FindAll("ATTENDEE")) {
-      if (!has_left(*attendee)) continue;
+      if (!leavers.contains(itip::AddressOf(attendee)) && !has_left(*attendee)) continue;
       attendee->RemoveParameter("SCHEDULE-AGENT");
       leavers.insert(itip::AddressOf(attendee));
     }

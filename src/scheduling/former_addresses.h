@@ -26,7 +26,7 @@ async::Task<base::Result<NewAddresses>> UpdateAddresses(const World* world, Rost
 // The roster has the addresses.
 void NoteFormerAddresses(const World& world, const Roster& roster, vobject::Component* calendar);
 
-// A member who has answered and then left the invited list gets no more of its mail. This makes them a guest of the
+// A member who has answered and then left the invited lists gets no more of their mail. This makes them a guest of the
 // organizer's `stored` version and removes them from the `next`, so that they get a cancellation.
 void RemoveFormerMembers(const Roster& roster, vobject::itip::Meeting* stored, vobject::Component* next);
 

@@ -80,6 +80,7 @@ class Departure {
     }
     ASSIGN_OR_CO_RETURN(itip::Plan plan,
                         PlanHandOver(*meeting, successor_->address, roster_.ContextOf(leaver_.address)));
+    NoteFormerAddresses(*world_, roster_, &*plan.calendar);
     const itip::Meeting handed(*plan.calendar);
     itip::Parts parts = handed.parts();
     KeepOwnParts(copy, &parts);

@@ -6,6 +6,7 @@
 
 #include "accounts/site.h"
 #include "collections/access.h"
+#include "scheduling/former_addresses.h"
 #include "scheduling/memory.h"
 #include "scheduling/own_calendars.h"
 #include "scheduling/room_privacy.h"
@@ -83,6 +84,7 @@ Task<Result<std::optional<Move::Messages>>> Move::EndWithDeletion(const itip::Me
   CO_RETURN_IF_ERROR(co_await roster_->Add(copy.ListAddresses()));
   context.keeps_answers = true;
   ASSIGN_OR_CO_RETURN(itip::Plan plan, PlanMove(*original, copy, *original->organizer(), successor->address, context));
+  if (plan.calendar) NoteFormerAddresses(*world_, *roster_, &*plan.calendar);
   collections::Transaction transaction{.edits = {{.index = at.calendar}}};
   ASSIGN_OR_CO_RETURN(transaction.edits.front().puts.emplace_back(),
                       MakeObject(at.object->name, plan.calendar.value_or(vobject::Component())));
@@ -111,6 +113,7 @@ Task<Result<std::optional<Move::Arrival>>> Move::EndWithCopy(const itip::Meeting
   Arrival arrival{.calendar = plan.calendar.value_or(vobject::Component()),
                   .origin = origin->id,
                   .sending = {.messages = std::move(plan.messages)}};
+  NoteFormerAddresses(*world_, *roster_, &arrival.calendar);
   if (user_ != origin->id) arrival.sending.writer = user.address;
   co_return std::optional(std::move(arrival));
 }

@@ -67,7 +67,7 @@ class Reception::Attempt {
       std::vector changes{memory.Remember(*applied_.floor)};
       CO_RETURN_IF_ERROR(co_await world_->mail()->ChangeValues(owner_.id, std::move(changes)));
     }
-    if (at_.object == nullptr && applied_.calendar && memory.floor()) CO_RETURN_IF_ERROR(co_await RestorePrivacy());
+    if (at_.object == nullptr && applied_.calendar) CO_RETURN_IF_ERROR(co_await RestorePrivacy());
     if (is_room_ && applied_.calendar && !IsFromAttendee()) MaskIfPrivate(&*applied_.calendar);
     ASSIGN_OR_CO_RETURN(const bool is_from_room, co_await IsReplyOfRoom());
     CO_RETURN_IF_ERROR(React(is_from_room));

@@ -48,13 +48,14 @@ Task<Result<Roster::Entry>> Roster::LookUp(std::string address) const {
   const Result<mail::Address> parsed = mail::Address::Parse(address, mail::kStoredAddress);
   if (!parsed || !book->IsOwnDomain(parsed->domain)) co_return Entry();
   // An account's address stays its own when its mail is forwarded.
-  Entry entry{.owner = book->AccountOf(*parsed), .is_here = true};
+  Entry entry{.owner = book->AccountOf(*parsed), .is_known = true};
   ASSIGN_OR_CO_RETURN(entry.owner_id, co_await FindIdOfAccount(mail, entry.owner));
   if (entry.owner_id) co_return entry;
   ASSIGN_OR_CO_RETURN(routing::Expansion expansion, co_await routing::LookUp(book, *parsed));
   ASSIGN_OR_CO_RETURN(expansion, co_await routing::ReplaceMissingAccounts(book, std::move(expansion),
                                                                           std::bind_front(AccountExists, mail)));
-  entry = {.is_here = true, .is_invalid = expansion.destinations.empty() && !expansion.is_misconfigured()};
+  entry = {.is_known = !expansion.is_misconfigured(),
+           .is_invalid = expansion.destinations.empty() && !expansion.is_misconfigured()};
   for (const routing::Destination& destination : expansion.destinations) {
     if (destination.is_local()) entry.members.insert(destination.account);
   }

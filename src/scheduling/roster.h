@@ -32,8 +32,8 @@ class Roster {
   std::string_view OwnerOf(std::string_view address) const { return EntryOf(address).owner; }
   std::optional<store::AccountId> IdOfOwner(std::string_view address) const { return EntryOf(address).owner_id; }
 
-  // Says whether the address has been added, and is in a domain of this site.
-  bool IsHere(std::string_view address) const { return EntryOf(address).is_here; }
+  // Says whether the roster knows all accounts that the address leads to. It does not for an outside or a broken one.
+  bool Knows(std::string_view address) const { return EntryOf(address).is_known; }
 
   // The first holds for the addresses that the account owns, and the second also for the lists that it is on.
   vobject::itip::AddressTest IsOf(std::string account) const;
@@ -46,7 +46,7 @@ class Roster {
     std::string owner{};
     std::optional<store::AccountId> owner_id{};
     std::set<std::string> members{};
-    bool is_here = false;
+    bool is_known = false;
     bool is_invalid = false;  // The domain is ours, and nobody has the address.
   };
 

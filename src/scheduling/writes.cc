@@ -70,6 +70,7 @@ class CalendarWrite {
 
  private:
   bool has_former() const { return write_.former.object != nullptr; }
+  bool is_organizers() const { return roster_.IsOf(owner_.address)(itip::AddressOf(before_.organizer())); }
   Move AsMove() { return {world_, &roster_, write_.user, owner_, uid_}; }
 
   Task<Result<>> ScheduleDeletion() {
@@ -84,8 +85,7 @@ class CalendarWrite {
       }
     }
     CO_RETURN_IF_ERROR(co_await Schedule());
-    const bool is_guests = !roster_.IsOf(owner_.address)(itip::AddressOf(before_.organizer()));
-    if (is_guests && write_.calendar->Find(write_.name)->summary.is_private) {
+    if (!is_organizers() && write_.calendar->Find(write_.name)->summary.is_private) {
       ASSIGN_OR_CO_RETURN(const Memory memory, co_await Memory::OfPrivacy(world_->mail(), owner_.id, uid_));
       transaction_.values.push_back(memory.Remember());
     }
@@ -242,8 +242,7 @@ class CalendarWrite {
   }
 
   Task<Result<MaybeRefused>> Schedule() {
-    if (roster_.IsOf(owner_.address)(itip::AddressOf(before_.organizer())))
-      RemoveFormerMembers(roster_, &before_, &calendar_);
+    if (is_organizers() && !before_.IsOver(world_->Now())) RemoveFormerMembers(roster_, &before_, &calendar_);
     const itip::Meeting after(calendar_);
     const std::string organizer =
         itip::AddressOf(after.organizer() != nullptr ? after.organizer() : before_.organizer());
@@ -278,9 +277,7 @@ class CalendarWrite {
 
   // The meeting may have been deleted under the address that its organizer had before a rename.
   Task<Result<std::optional<itip::Version>>> FindFloor(const Memory* memory, std::string organizer) const {
-    if (memory->floor() || !roster_.IsOf(owner_.address)(itip::AddressOf(before_.organizer())) ||
-        stored_organizer_ == organizer)
-      co_return memory->floor();
+    if (memory->floor() || !is_organizers() || stored_organizer_ == organizer) co_return memory->floor();
     ASSIGN_OR_CO_RETURN(const Memory former,
                         co_await Memory::OfMeeting(world_->mail(), owner_.id, uid_, stored_organizer_));
     co_return former.floor();
@@ -314,7 +311,7 @@ class CalendarWrite {
   store::Account owner_;
   std::string uid_;
   itip::Meeting before_;
-  std::string stored_organizer_;        // That of `before_`, unless a rename has replaced the address.
+  std::string stored_organizer_;        // The address as it is stored, before UpdateAddresses().
   vobject::Component calendar_;         // What will be stored. It is empty for a delete.
   bool is_new_with_organizer_ = false;  // The name is new, though the meeting need not be.
   bool is_scheduled_ = false;

@@ -235,6 +235,19 @@ class AccountEventsTest(DavCase):
             self.await_line(bob, uid, "SUMMARY:Salary")
         self.assertEqual((self.dav(BOB).objects(), self.mails(BOB)), ({}, {}))
 
+    def test_a_meeting_that_was_handed_over_stays_with_a_renamed_guest(self) -> None:
+        self.alice.store(CALENDAR + "talk.ics", meeting("talk", "Talk"))
+        self.await_line(self.bob, "talk", "SUMMARY:Talk")
+        self.posthorn("user", "rename", BOB, "bob.new@example.test")
+        self.posthorn("user", "offboard", ALICE, "--meetings-to", CAROL, "--yes")
+        self.posthorn("alias", "remove", BOB)
+        self.add(BOB)
+        carol = self.dav(CAROL)
+        (path,) = carol.etags()
+        carol.store(path, carol.get(path).replace(b"SUMMARY:Talk", b"SUMMARY:Salary"))
+        self.await_line(self.dav("bob.new@example.test"), "talk", "SUMMARY:Salary")
+        self.assertEqual(self.dav(BOB).objects(), {})
+
     def test_an_account_id_that_a_client_makes_up_tells_no_address(self) -> None:
         self.alice.store(CALENDAR + "talk.ics", meeting("talk", "Talk"))
         self.await_line(self.bob, "talk", "X-POSTHORN-ACCOUNT")
@@ -273,15 +286,22 @@ class AccountEventsTest(DavCase):
 
     def test_a_member_who_has_answered_and_left_the_list_gets_a_cancellation(self) -> None:
         self.posthorn("list", "add", "staff@example.test", BOB, CAROL)
-        self.alice.store(CALENDAR + "talk.ics", meeting("talk", "Talk").replace(BOB.encode(), b"staff@example.test"))
+        self.posthorn("list", "add", "board@example.test", ALICE, CAROL)
+        lists = meeting("talk", "Talk", "ATTENDEE:mailto:board@example.test").replace(BOB.encode(), b"staff@example.test")
+        self.alice.store(CALENDAR + "talk.ics", lists)
         self.await_line(self.bob, "talk", "SUMMARY:Talk")
         accept(self.bob, "talk")
         self.await_line(self.alice, "talk", "PARTSTAT=ACCEPTED")
         self.posthorn("list", "remove", "staff@example.test", BOB)
+        self.posthorn("list", "add", "board@example.test", BOB)
+        self.retitle(self.alice, "talk", "Board talk")
+        self.await_line(self.bob, "talk", "SUMMARY:Board talk")
+        self.assertIn(BOB, "".join(lines_of(self.alice, "talk")))
+        self.posthorn("list", "remove", "board@example.test", BOB)
         self.retitle(self.alice, "talk", "Salary")
         self.await_line(self.dav(CAROL), "talk", "SUMMARY:Salary")
         self.await_line(self.bob, "talk", "STATUS:CANCELLED")
-        self.assertIn("SUMMARY:Talk", lines_of(self.bob, "talk"))
+        self.assertIn("SUMMARY:Board talk", lines_of(self.bob, "talk"))
         self.assertNotIn(BOB, "".join(lines_of(self.alice, "talk")))
 
     def test_a_private_invitation_that_was_deleted_returns_as_a_private_one(self) -> None:
@@ -290,7 +310,7 @@ class AccountEventsTest(DavCase):
         (path,) = self.bob.etags()
         self.bob.store(path, self.bob.get(path).replace(b"SUMMARY:", b"CLASS:PRIVATE\r\nSUMMARY:"))
         self.bob.delete(path)
-        self.alice.store(CALENDAR + "talk.ics", meeting("talk", "Talk", start="20990302T090000Z"))
+        self.give_away(ALICE, RENAMED).store(CALENDAR + "talk.ics", meeting("talk", "Talk", start="20990302T090000Z"))
         self.await_line(self.bob, "talk", "DTSTART:20990302")
         self.assertIn("CLASS:PRIVATE", lines_of(self.bob, "talk"))
 

@@ -71,7 +71,7 @@ export interface Write {
   to?: Component;
   /** That of `from`. */
   etag?: string;
-  /** Whether the server has sent mail for it. Undefined before the write, for a deletion, and if the response was lost. */
+  /** Whether the server has sent mail for it. Undefined for a deletion, and unless a response to the write has come. */
   hasSent?: boolean;
 }
 
