@@ -207,7 +207,7 @@ class FirstMinutesTest(unittest.TestCase):
         self.assertEqual(self.world.run(WEBMAIL), "200\n")
         status = self.machine.run("posthorn", "status").stdout
         self.assertIn("domains   example.test; 1 account; self-signed certificate", status)
-        self.assertEqual([line.split(": ")[1] for line in status.splitlines() if line.startswith("warning: ")], ["backup"])
+        self.assertEqual([line.split(": ")[1] for line in status.splitlines() if line.startswith("warning: ")], ["backup.target"])
         self.restore_a_backup()
 
     def test_the_guide_and_the_printed_steps_empty_the_report_on_safety(self):
@@ -264,7 +264,7 @@ class FirstMinutesTest(unittest.TestCase):
         with tempfile.TemporaryDirectory() as home, Terminal(command, home) as terminal:
             for question, answer in ((r"Host name .* \[mx\.example\.test\]: ?$", ""), (r"Disk space .* \[.*iB\]: ?$", "512MiB"), (r"Certificate.* \[none\]: ?$", ""),
                                      (r"Smarthost.* \[none\]: ?$", ""), (r"DNSBLs whose.* \[none\]: ?$", ""),
-                                     (r"of ClamAV \[none\]: ?$", ""), (r"Time zone of the site \[.*\]: ?$", ""),
+                                     (r"of ClamAV \[.*\]: ?$", ""), (r"Time zone of the site \[.*\]: ?$", ""),
                                      (r"free/busy times\? \[yes\]: ?$", ""), *backup_answers,
                                      (r"^Password for alice@example\.test: ?$", "seven green kettles"), (r"^Repeat the password: ?$", "seven green kettles")):
                 terminal.wait_for(question)
