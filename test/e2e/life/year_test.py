@@ -106,11 +106,12 @@ class YearTest(ScheduleCase):
         self.await_history(("run", "ok"))
 
     def check_reminders(self):
-        self.live_until(1)
+        self.clock.advance(minutes=10)  # A busy node looks for waiting posts only that often.
         wait_until(lambda: self.count_mails(ALICE, LIST) == 1, "the owner's first mail")
-        for day in range(2, 6):
+        self.await_rest()
+        for day in range(1, 5):
             self.live_until(day)
-            wait_until(lambda: self.count_mails(ALICE, LIST) >= self.day, f"the reminder of day {day}")
+            wait_until(lambda: self.count_mails(ALICE, LIST) > self.day, f"the reminder of day {day}")
         self.assertEqual((self.count_mails(ALICE, LIST), self.count_mails(BOB, "quarantine")), (5, 1))
         self.assertIn("posts_waiting", self.codes())
         (post,) = self.node.call("list.posts", address=LIST)["posts"]
