@@ -1,6 +1,8 @@
 """A site lives through a year, a day at a time. Whatever is due by the calendar happens on its day, and not before."""
 
+import contextlib
 import datetime
+import http.client
 import os
 import sys
 import time
@@ -40,19 +42,35 @@ class YearTest(ScheduleCase):
         self.await_rest()
         # Each day is then seen at noon of a Monday, a Tuesday and so on.
         now = self.clock.now()
-        self.clock.advance(days=7 - now.weekday(), hours=12 - now.hour, minutes=-now.minute)
+        self.advance(days=7 - now.weekday(), hours=12 - now.hour, minutes=-now.minute)
+
+    def advance(self, **duration):
+        """Until the node has seen the new time, it may drop any connection as idle. So this waits until it drops one."""
+        with contextlib.closing(http.client.HTTPConnection(self.node.ip, self.node.ports["http"], timeout=PATIENCE)) as idle:
+            with contextlib.suppress(ConnectionError):
+                idle.request("GET", "/metrics")
+                idle.getresponse().read()
+            self.clock.advance(**duration)
+            if idle.sock:
+                self.assertEqual(idle.sock.recv(1), b"")
         self.await_rest()
 
     def await_rest(self):
         def is_at_rest():
-            return self.metric(self.node, "posthorn_jobs_running") == 0 and "job" not in self.state()
+            try:
+                return self.metric(self.node, "posthorn_jobs_running") == 0 and "job" not in self.state()
+            except ConnectionError:  # See advance().
+                return False
         wait_until(is_at_rest, f"the jobs of day {self.day}", PATIENCE)
 
     def live_until(self, day):
-        while self.day < day:
+        while self.day < day - 1:
             self.day += 1
             self.clock.advance(days=1)
             self.await_rest()
+        if self.day < day:
+            self.day = day
+            self.advance(days=1)
 
     def expect_end(self, day, exists):
         """It is there on the eve of that day, and gone on the next."""
@@ -106,7 +124,7 @@ class YearTest(ScheduleCase):
         self.await_history(("run", "ok"))
 
     def check_reminders(self):
-        self.clock.advance(minutes=10)  # A busy node looks for waiting posts only that often.
+        self.advance(minutes=10)  # A busy node looks for waiting posts only that often.
         wait_until(lambda: self.count_mails(ALICE, LIST) == 1, "the owner's first mail")
         self.await_rest()
         for day in range(1, 5):
