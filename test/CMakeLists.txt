@@ -326,7 +326,9 @@ posthorn_e2e(webmail_open_page webmail/open_page_test.py LONG)
 posthorn_e2e(webmail_settings webmail/settings_test.py LONG)
 posthorn_e2e(webmail_whole_mail webmail/whole_mail_test.py LONG)
 
-set_tests_properties(e2e_cluster e2e_cluster_scaling e2e_golden e2e_jmap_set_cost e2e_life e2e_life_sample PROPERTIES TIMEOUT 1200)
+set_tests_properties(e2e_cluster e2e_cluster_scaling e2e_golden e2e_jmap_set_cost PROPERTIES TIMEOUT 1200)
+# A tour grows with each feature, and gets a seventh of the CPU beside the other lanes.
+set_tests_properties(e2e_life e2e_life_sample PROPERTIES TIMEOUT 3000)
 # The longest begin first, also in the first run: else they run alone at the end.
 set_tests_properties(e2e_cluster e2e_cluster_scaling e2e_golden e2e_life PROPERTIES COST 300)
 set_tests_properties(released_check e2e_life_sample e2e_media e2e_cluster_equals e2e_migration e2e_console_pages e2e_console_admin_week
