@@ -137,11 +137,13 @@ Reply FileDecoding::OfPdf(const std::string& poppler_folder) {
 
 Reply FileDecoding::OfDocument(const Request& request) {
   ::setpriority(PRIO_PROCESS, 0, kDocumentNiceness);
-  const Sandbox::Files files{.input = file_, .output = output_, .output_bytes_max = kTextOutputBytesMax};
+  const Sandbox::Files files{.input = file_, .output = output_, .output_bytes_max = OutputBytesMaxOf(request)};
   if (request.format == FileFormat::kPdf) {
-    // Without -layout it follows the columns of a page, and joins words that are hyphenated at the end of a line.
     const std::string program = request.poppler_folder + "/pdftotext";
-    Note(program, sandbox_->Run({program, "-enc", "UTF-8", "-", "-"}, files, kDocumentCpuTimeMax));
+    // Without -raw it follows the columns of a page, and joins words that are hyphenated at the end of a line.
+    std::vector<std::string> command = {program, "-enc", "UTF-8", "-", "-"};
+    if (request.keeps_lines) command.insert(command.begin() + 1, "-raw");
+    Note(program, sandbox_->Run(std::move(command), files, kDocumentCpuTimeMax));
   } else {
     const auto read = [](std::string_view file) { return base::EncodeRecord(ReadOfficeText(file)); };
     Note("the decoder", sandbox_->Call(read, files, kDocumentCpuTimeMax));

@@ -8,7 +8,7 @@ import sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import PATIENCE, run_cluster_tests
 from fixtures.jmap_client import JmapClient
-from fixtures.office_files import MAKERS, MEDIA_TYPES, encrypted_pdf
+from fixtures.office_files import MAKERS, MEDIA_TYPES, encrypted_pdf, zipped
 from fixtures.organisation import ALICE, BOB, CAROL, OrganisationCase
 from fixtures.posthorn_node import wait_until
 
@@ -62,6 +62,16 @@ class AttachmentCase(OrganisationCase):
 
 
 class OneNodeTest(AttachmentCase):
+    def test_a_file_is_read_by_its_bytes_whatever_its_label(self) -> None:
+        self.start()
+        letter = MAKERS["pdf"](["This offer is for Baden-", "Baden alone."])
+        self.put(ALICE, "table", "xls", b"town;count\r\nBaden-Baden;4\r\n")
+        self.put(ALICE, "letter", "doc", letter)
+        self.put(ALICE, "archive", "pdf", zipped({"papers/letter.pdf": letter, "papers/report.docx": REPORT}))
+        self.await_state(state="current", documents=3)
+        self.assertEqual(self.by_imap(ALICE, "BODY", "Baden-Baden"), [1, 2, 3])
+        self.assertEqual(self.across_mailboxes("marzipan"), (["archive"], ""))
+
     def test_old_mail_is_found_in_each_way_until_the_search_is_turned_off(self) -> None:
         self.start(more=f"[search]\n{OFF}\n")
         for ending in ("pdf", "docx", "xlsx", "pptx", "odt"):
