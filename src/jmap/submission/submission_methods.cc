@@ -128,7 +128,7 @@ class SubmissionSet {
       const Outcome<> destroyed = co_await Destroy(id);
       destroyed ? response.Destroyed(id) : response.NotDestroyed(id, destroyed.error());
     }
-    if (writes_.is_overtaken()) co_return Failure("stateMismatch");
+    CO_RETURN_IF_ERROR(co_await writes_.Confirm(call_));
     AddImplicitCall();
     // A client that got an error now would send the mail again. With the old state it only has more to fetch.
     const std::string new_state = (co_await ReadState()).value_or(old_state);
