@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/printable.h"
 #include "mailboxes/ensure_folder.h"
 #include "store/sharing/user_view.h"
 
@@ -27,6 +28,10 @@ async::Task<base::Result<store::Filing>> FilingOfSentCopy(gateway::Client* mail,
   filing.copies.push_back({sent, {.keywords = {store::UserView(member).seen_mark()}}});
   filing.script_revision = account.script_revision;
   co_return filing;
+}
+
+std::string PrefixOfSentCopy(std::string_view member) {
+  return member.empty() ? std::string() : "Sender: <" + base::ReplaceUnprintable(member, "?") + ">\r\n";
 }
 
 }  // namespace deliver
