@@ -145,6 +145,7 @@ function Recipients(opened: Opened) {
   const [before, after] = t("read.to", { names: "\n" }).split("\n");
   const replyTo = otherReplyTo(opened).map((one) => withoutBidiControls(one.email));
   const folders = Object.keys(email.mailboxIds).flatMap((id) => account.mailbox(id) ?? []);
+  const writer = !account.isOwn && isIn(account, email, "sent") && body.sender?.[0];
   return (
     <>
       <div class="read-recipients">
@@ -155,6 +156,7 @@ function Recipients(opened: Opened) {
         </button>
         <Unsubscribe {...opened} />
       </div>
+      {writer && !isOpen && <p class="read-reply-to">{t("read.written_by", { name: fullName(writer) })}</p>}
       {replyTo.length > 0 && !isOpen && (
         <p class="read-reply-to">{t("read.replies_to", { address: replyTo.join(", ") })}</p>
       )}
