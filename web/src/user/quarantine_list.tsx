@@ -9,6 +9,7 @@ import { Badge, Card, Lines } from "../ui/layout";
 import { Subject } from "../ui/subject";
 import { PagedTable } from "../ui/table";
 import { isDangerous, QuarantineActions, reasonsText } from "./quarantined";
+import { TeamChoice } from "./team_choice";
 
 function Why({ mail }: { mail: QuarantinedMail }) {
   return (
@@ -20,7 +21,7 @@ function Why({ mail }: { mail: QuarantinedMail }) {
   );
 }
 
-export function QuarantineList({ address }: { address?: string }) {
+export function QuarantineList({ address, isOfTeam }: { address?: string; isOfTeam?: boolean }) {
   const [text, setText] = useState("");
   const paging = usePaging("/quarantine", "mails", { address, text });
   const route = (mail: QuarantinedMail) =>
@@ -40,9 +41,24 @@ export function QuarantineList({ address }: { address?: string }) {
           [t("common.time"), (mail) => formatTime(mail.queued_at), "short"],
         ]}
         actions={(mail) => (
-          <QuarantineActions id={mail.id} address={mail.address} mayRelease={mail.may_release} reasons={mail.reasons} />
+          <QuarantineActions
+            id={mail.id}
+            address={mail.address}
+            mayRelease={mail.may_release}
+            reasons={mail.reasons}
+            isOfTeam={isOfTeam}
+          />
         )}
       />
     </Card>
   );
 }
+
+export const OwnQuarantinePage = ({ address }: { address: string }) => (
+  <TeamChoice
+    address={address}
+    needs="may_search"
+    own={<QuarantineList address={address} />}
+    team={(team) => <QuarantineList key={team} address={team} isOfTeam />}
+  />
+);
