@@ -15,7 +15,7 @@ async::Task<base::Result<store::MailboxId>> OpenSentFolder(gateway::Client* mail
   ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await mail->ListMailboxes(team));
   const auto sent = std::ranges::find(folders, store::SpecialUse::kSent, &store::Mailbox::use);
   if (sent != folders.end()) co_return sent->id;
-  ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(mail, team, "Sent", {.subscribes = false}));
+  ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(mail, team, "Sent"));
   co_return ensured.mailbox.id;
 }
 
