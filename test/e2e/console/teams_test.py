@@ -32,7 +32,7 @@ class TeamsTest(ConsoleCase):
         self.answer_for_a_sick_colleague()
 
     def edit_a_list_beside_somebody_else(self) -> None:
-        self.posthorn("list", "add", STAFF, ALICE, BOB, "--owner", ALICE, "--sender", "@old.test")
+        self.posthorn("list", "add", STAFF, ALICE, BOB, "--owner", ALICE, "--members-only", "--sender", "@old.test")
         self.open_page("lists", STAFF)
         self.fill_dialog("Add a mailing list", {"Address": STAFF, "Members": CAROL})
         self.see("exists already", "dialog")
