@@ -100,6 +100,7 @@ posthorn_e2e(people_list accounts/people_list_test.py MODULES console admin/acco
 posthorn_e2e(people accounts/people_test.py MODULES accounts admin/accounts admin/commands app/cli/accounts auth)
 posthorn_e2e(roles outgoing/roles_test.py MODULES mail/envelope history admin/trace smtp/submission deliver/local)
 posthorn_e2e(mail_policies outgoing/mail_policies_test.py MODULES accounts admin/accounts admin/compliance smtp/submission deliver/local)
+posthorn_e2e(previews defaults/previews_test.py MODULES admin/accounts admin/lists admin/steps)
 posthorn_e2e(leavers access/leavers_test.py MODULES accounts/lifecycle admin/accounts admin/steps node/backup)
 posthorn_e2e(lists accounts/lists_test.py MODULES lists routing admin/lists deliver/local deliver/remote deliver/signing)
 posthorn_e2e(address_uses defaults/address_uses_test.py MODULES routing admin/api admin/operations deliver/local)
