@@ -96,6 +96,8 @@ export function GuidedStep<Report extends StepReport>(props: Props<Report>) {
       {text}
     </button>
   );
+  // The form is only hidden, so it still has all that was typed.
+  const backButton = <button onClick={() => state.isBusy || setShown(undefined)}>{t("step.back")}</button>;
   return (
     <Card title={word("step", name)} text={word("step", `${name}_text`)}>
       <div hidden={shown !== undefined}>
@@ -112,7 +114,7 @@ export function GuidedStep<Report extends StepReport>(props: Props<Report>) {
           {state.error !== undefined && <Failure error={state.error} />}
           <div class="actions">
             {button(shown.values, word("step", `${name}_now`))}
-            <button onClick={() => state.isBusy || setShown(undefined)}>{t("step.back")}</button>
+            {backButton}
           </div>
         </div>
       )}
@@ -128,6 +130,7 @@ export function GuidedStep<Report extends StepReport>(props: Props<Report>) {
           {state.error !== undefined && <Failure error={state.error} />}
           <div class="actions">
             {shown.report.failed && button(shown.values, t("common.retry"))}
+            {shown.report.failed && backButton}
             <a class="button" href={shown.report.actions.some(isRemoval) ? "#/accounts" : path`#/accounts/${address}`}>
               {t("common.close")}
             </a>

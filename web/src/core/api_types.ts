@@ -62,7 +62,7 @@ export interface AdministratorLogin {
 
 export interface Affected {
   address: string;
-  effects: ("must_enrol" | "needs_app_password" | "loses_protocol" | "loses_network")[];
+  effects: ("must_enrol" | "needs_app_password" | "loses_protocol" | "loses_network" | "loses_mail")[];
   enrol_by?: string;
 }
 
@@ -70,6 +70,7 @@ export interface Alias {
   address: string;
   targets: string[];
   warnings?: string[];
+  diverts_account?: boolean;
   pattern?: boolean;
   removed?: boolean;
 }
@@ -1032,6 +1033,7 @@ export interface List {
   name: string;
   external_id: string;
   warnings?: string[];
+  diverts_account?: boolean;
   removed?: boolean;
 }
 
@@ -1244,6 +1246,7 @@ export interface NewAccount {
   mobile?: string;
   quota_bytes?: number;
   locked?: boolean;
+  recovery_address?: string;
 }
 
 export interface NewAppPassword {
@@ -3473,6 +3476,7 @@ export interface Routes {
         html?: string;
         signature?: boolean;
         text?: string;
+        draft_of?: string;
       };
       result: FilledFooter;
     };
@@ -3658,6 +3662,7 @@ export interface Routes {
         replace?: boolean;
         without?: string[];
         only_if_new?: boolean;
+        dry_run?: boolean;
       };
       result: Alias;
     };
@@ -3836,6 +3841,7 @@ export interface Routes {
         only_if_new?: boolean;
         name?: string;
         external_id?: string;
+        dry_run?: boolean;
       };
       result: List;
     };

@@ -3,12 +3,13 @@ import { api, type ArgumentsOf } from "../core/api";
 import type { List } from "../core/api_types";
 import { formatTime } from "../core/format";
 import { useGet, usePaging } from "../core/loading";
+import { hasRole, myAddress } from "../core/session";
 import { t, word, wordsOf } from "../core/texts";
 import { ActionButton, finish, tell } from "../ui/action";
 import { ColleaguesInput } from "../ui/colleagues";
 import { ask, closeDialog, showDialog } from "../ui/dialog";
 import { Input, Select } from "../ui/form";
-import { Badge, Card, Lines } from "../ui/layout";
+import { Badge, Card, Facts, Lines } from "../ui/layout";
 import { Empty, Loaded } from "../ui/states";
 import { Subject } from "../ui/subject";
 import { PagedTable, Table } from "../ui/table";
@@ -58,7 +59,7 @@ function Decision(post: PostName) {
   );
 }
 
-export function WaitingPosts({ address }: { address: string }) {
+export function WaitingPosts({ address, isReadOnly }: { address: string; isReadOnly?: boolean }) {
   const show = (post: PostName) => showDialog(t("my_lists.post"), <PostText {...post} />, <Decision {...post} />);
   const paging = usePaging("/lists/{address}/posts", "posts", { address });
   const shown = paging.data ?? [];
@@ -73,6 +74,12 @@ export function WaitingPosts({ address }: { address: string }) {
         return t("common.saved");
       },
     });
+  const actions = ({ id }: { id: string }) => (
+    <>
+      <button onClick={() => show({ address, id })}>{t("common.show")}</button>
+      <Decision address={address} id={id} />
+    </>
+  );
   return (
     <>
       <PagedTable
@@ -83,14 +90,9 @@ export function WaitingPosts({ address }: { address: string }) {
           [t("quarantine.why"), (post) => word("my_lists.why", post.reason)],
           [t("common.time"), (post) => formatTime(post.queued_at), "short"],
         ]}
-        actions={({ id }) => (
-          <>
-            <button onClick={() => show({ address, id })}>{t("common.show")}</button>
-            <Decision address={address} id={id} />
-          </>
-        )}
+        actions={isReadOnly ? undefined : actions}
       />
-      {shown.length > 1 && (
+      {shown.length > 1 && !isReadOnly && (
         <p>
           <button class="danger" onClick={rejectShown}>
             {t("my_lists.reject_shown")}
@@ -102,7 +104,7 @@ export function WaitingPosts({ address }: { address: string }) {
 }
 
 // Somebody who is a member through a domain or a group has a row only after unsubscribing.
-function Members({ list: { address, members, unsubscribed } }: { list: List }) {
+function Members({ list: { address, members, unsubscribed }, isReadOnly }: { list: List; isReadOnly: boolean }) {
   const resubscribe = (member: string) =>
     ask({
       title: member,
@@ -115,27 +117,30 @@ function Members({ list: { address, members, unsubscribed } }: { list: List }) {
       {member} {unsubscribed.includes(member) && <Badge tone="warning" text={t("my_lists.unsubscribed")} />}
     </>
   );
+  const actions = (member: string) => (
+    <>
+      {unsubscribed.includes(member) && (
+        <button onClick={() => resubscribe(member)}>{t("my_lists.resubscribe")}</button>
+      )}
+      {members.includes(member) && (
+        <ActionButton run={() => change({ address, remove: [member] })}>{t("common.remove")}</ActionButton>
+      )}
+    </>
+  );
   return (
     <Table
       rows={[...new Set([...members, ...unsubscribed])].sort()}
       empty={t("my_lists.no_members")}
       columns={[[t("common.address"), cell]]}
-      actions={(member) => (
-        <>
-          {unsubscribed.includes(member) && (
-            <button onClick={() => resubscribe(member)}>{t("my_lists.resubscribe")}</button>
-          )}
-          {members.includes(member) && (
-            <ActionButton run={() => change({ address, remove: [member] })}>{t("common.remove")}</ActionButton>
-          )}
-        </>
-      )}
+      actions={isReadOnly ? undefined : actions}
     />
   );
 }
 
 function OwnedList({ list }: { list: List }) {
   const { address } = list;
+  // The help desk sees the lists of a user, and runs only its own.
+  const isReadOnly = !hasRole("domain-admin") && !list.owners.includes(myAddress());
   const add = () =>
     ask({
       title: t("my_lists.add"),
@@ -151,16 +156,22 @@ function OwnedList({ list }: { list: List }) {
       title={address}
       text={list.name}
       actions={
-        <button class="primary" onClick={add}>
-          {t("my_lists.add")}
-        </button>
+        !isReadOnly && (
+          <button class="primary" onClick={add}>
+            {t("my_lists.add")}
+          </button>
+        )
       }
     >
-      <ModerationSelect value={list.moderation} onChoice={moderate} />
+      {isReadOnly ? (
+        <Facts facts={[[t("my_lists.moderation"), word("my_lists.moderation", list.moderation)]]} />
+      ) : (
+        <ModerationSelect value={list.moderation} onChoice={moderate} />
+      )}
       <h3>{t("my_lists.posts")}</h3>
-      <WaitingPosts address={address} />
+      <WaitingPosts address={address} isReadOnly={isReadOnly} />
       <h3>{t("my_lists.members")}</h3>
-      <Members list={list} />
+      <Members list={list} isReadOnly={isReadOnly} />
     </Card>
   );
 }
