@@ -113,6 +113,35 @@ class OneNodeTest(AttachmentCase):
             self.assertEqual(client.call("Email/queryChanges", filter=sought, sinceQueryState=after)["newQueryState"], after)
             self.assertEqual(client.call("Email/queryChanges", sinceQueryState=after)["added"], [])
 
+    def test_the_attachments_that_have_a_word_are_named(self) -> None:
+        self.start()
+        enclosed = email.message_from_bytes(mail_with("Enclosed", "docx", REPORT), policy=email.policy.SMTP)
+        mail = email.message.EmailMessage(email.policy.SMTP)
+        mail.set_content("Marzipan or toffee?")
+        for name, file in (("other.docx", MAKERS["docx"](["Nougat"])), ("report.docx", REPORT)):
+            mail.add_attachment(file, *MEDIA_TYPES["docx"].split("/"), filename=name)
+        mail.add_attachment("Buy marzipan", filename="notes.txt")
+        mail.add_attachment(b"\0", "image", "png", filename="Marzipan.png")
+        mail.add_attachment(enclosed, filename="enclosed.eml")
+        with self.imap(ALICE) as client:
+            client.append("INBOX", "", "", mail.as_bytes())
+        self.await_state(state="current")
+        wait_until(lambda: self.by_imap(ALICE, "BODY", "nougat"), "the text of the documents", PATIENCE)
+        with JmapClient(self.node.ip, self.https_port, ALICE, PASSWORD) as jmap:
+            found = jmap.call("Email/get", ids=jmap.call("Email/query")["ids"], properties=["attachments"])["list"][0]
+            names = {part["partId"]: part["name"] for part in found["attachments"]}
+            for sought, expected in (({"text": "marzipan"}, ["report.docx", "notes.txt", "Marzipan.png", "enclosed.eml"]),
+                                     ({"text": "nougat toffee"}, ["other.docx"]),
+                                     ({"text": '"marzipan report"'}, ["report.docx", "enclosed.eml"]),
+                                     ({"attachmentName": "marzipan"}, ["Marzipan.png"]),
+                                     ({"text": "toffee"}, []),
+                                     ({"subject": "marzipan"}, []),
+                                     ({"operator": "NOT", "conditions": [{"text": "nougat"}]}, [])):
+                part_ids = jmap.call("Email/findAttachments", emailId=found["id"], filter=sought)["partIds"]
+                self.assertEqual([names[one] for one in part_ids], expected, sought)
+        with JmapClient(self.node.ip, self.https_port, BOB, PASSWORD) as jmap:
+            self.assertEqual(jmap.error("Email/findAttachments", emailId=found["id"], filter={"text": "marzipan"}), "notFound")
+
     def test_a_search_across_mailboxes_reads_deleted_mail_and_says_what_it_could_not_read(self) -> None:
         self.start(more=f'[filter]\npoppler_folder = "{self.folder}"\n')
         self.put(ALICE, "deleted", "docx", REPORT, "(\\Deleted)")
