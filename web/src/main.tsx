@@ -1,4 +1,5 @@
 import { render } from "preact";
+import { ignoreSecondClicks } from "./core/double_clicks";
 import { useLoading } from "./core/loading";
 import { route } from "./core/route";
 import { endSession, loadSession, session, watchSession } from "./core/session";
@@ -37,6 +38,7 @@ function App() {
 }
 
 applyTheme();
+ignoreSecondClicks(document);
 watchSession();
 watchLogout({
   handOver: handOverToWebmail,

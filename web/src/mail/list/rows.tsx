@@ -21,10 +21,7 @@ import { useSwipe } from "./swipe";
 const HOVER_MILLISECONDS = 120;
 let hoverTimer = 0;
 
-/**
- * Only the row under the mouse has them. The keyboard has shortcuts and the context menu instead. The second click of a
- * double click would hit the row that has moved up.
- */
+/** Only the row under the mouse has them. The keyboard has shortcuts and the context menu instead. */
 const HoverButtons = ({ row, conversations }: { row: Row; conversations: Conversations }) => (
   <span class="hover">
     {(["archive", "trash", "read", "snooze"] as const)
@@ -35,7 +32,7 @@ const HoverButtons = ({ row, conversations }: { row: Row; conversations: Convers
           {...{ icon, label }}
           aria-label={`${label}: ${row.email.subject ?? ""}`}
           tabIndex={-1}
-          onClick={({ detail }) => detail === 2 || run()}
+          onClick={() => run()}
         />
       ))}
   </span>
