@@ -21,6 +21,7 @@ import { allowSender, isInJunk, isSenderAllowed, senderChanges, verifiedSender }
 import { Content } from "./content";
 import { Explanation } from "./explanation";
 import { fullName, HeaderFacts, isImportant, otherReplyTo } from "./header";
+import type { Hit } from "./hit";
 import {
   askForEncoding,
   Delivery,
@@ -203,6 +204,7 @@ interface Props {
   email: Email;
   /** The received copy of a mail to oneself. */
   twin?: Email;
+  hit?: Hit;
   folderId?: Id;
   isExpanded: boolean;
   /** It was unread when the conversation was opened, or has come since. */
@@ -212,12 +214,12 @@ interface Props {
   toggle: () => void;
 }
 
-export function Message({ account, email, twin, folderId, isExpanded, isNew, folders, toggle }: Props) {
+export function Message({ account, email, twin, hit, folderId, isExpanded, isNew, folders, toggle }: Props) {
   const stored = isExpanded ? account.bodies.get(email.id) : undefined;
   const reading = useStore(readings)[email.id];
   // eslint-disable-next-line react-hooks/exhaustive-deps -- `asChosen` reads the choice.
   const body = useMemo(() => stored && asChosen(stored), [stored, reading]);
-  const opened = body && { account, email, body };
+  const opened = body && { account, email, body, hit };
   const calendar = body && calendarPartOf(body);
   const [from] = email.from ?? [];
   const name = from ? nameOf(from) : t("read.no_sender");

@@ -54,10 +54,11 @@ export const CACHED_CHARACTERS_MAX = 16_000_000;
 const weightOf = (body: EmailBody) =>
   Object.values(body.bodyValues).reduce((sum, { value }) => sum + value.length, 20_000);
 
-/** Those that a conversation shows when it is opened: the last, and the first unread ones. */
-export function firstShown(emails: Email[]): Id[] {
+/** Those that a conversation shows when it is opened: a search's hit, the first unread ones, and the last. */
+export function firstShown(emails: Email[], hitId?: Id): Id[] {
+  const hit = emails.filter(({ id }) => id === hitId);
   const unread = emails.filter(({ keywords }) => !keywords.$seen).slice(0, 3);
-  return [...new Set([...unread, ...emails.slice(-1)].map(({ id }) => id))];
+  return [...new Set([...hit, ...unread, ...emails.slice(-1)].map(({ id }) => id))];
 }
 
 export class Bodies {
