@@ -59,14 +59,13 @@ Result<bool> EqualMails::Take(std::string_view bytes, std::int64_t date_us) {
   if (empty()) return false;
   const std::string text = ComparableText(bytes);
   const Sha256 wanted = WholeDigestOf(text);
-  while (const auto known = read_.extract(wanted)) {
+  const std::int64_t second = WholeSecondsOf(date_us);
+  while (const auto known = read_.extract({wanted, second})) {
     if (TakeIfFree(known.mapped())) return true;
   }
-  for (const std::optional<std::int64_t> second : {std::optional(WholeSecondsOf(date_us)), {}}) {
-    for (const std::uint64_t size_bytes : {text.size() + kLastLineEnd.size(), text.size()}) {
-      ASSIGN_OR_RETURN(const bool is_found, TakeUnread(wanted, size_bytes, second));
-      if (is_found) return true;
-    }
+  for (const std::uint64_t size_bytes : {text.size() + kLastLineEnd.size(), text.size()}) {
+    ASSIGN_OR_RETURN(const bool is_found, TakeUnread(wanted, size_bytes, second));
+    if (is_found) return true;
   }
   return false;
 }
@@ -82,16 +81,15 @@ bool EqualMails::TakeLikely(std::uint64_t size_bytes, std::int64_t date_us) {
   return false;
 }
 
-Result<bool> EqualMails::TakeUnread(const Sha256& wanted, std::uint64_t size_bytes,
-                                    std::optional<std::int64_t> second) {
-  auto at = unread_.lower_bound({size_bytes, second.value_or(INT64_MIN)});
-  while (at != unread_.end() && at->size_bytes == size_bytes && at->second == second.value_or(at->second)) {
+Result<bool> EqualMails::TakeUnread(const Sha256& wanted, std::uint64_t size_bytes, std::int64_t second) {
+  auto at = unread_.lower_bound({size_bytes, second});
+  while (at != unread_.end() && at->size_bytes == size_bytes && at->second == second) {
     const Place place = at->place;
     at = unread_.erase(at);
     if (taken_->Contains(place.uid)) continue;
     ASSIGN_OR_RETURN(const std::optional<Sha256> digest, ReadDigest(place.uid));
     if (digest == wanted) return TakeIfFree(place);
-    if (digest) read_.emplace(*digest, place);
+    if (digest) read_.emplace(std::pair(*digest, second), place);
   }
   return false;
 }

@@ -16,6 +16,7 @@
 #include "transfer/readpst_output.h"
 #include "transfer/saved_files.h"
 #include "transfer/special_folders.h"
+#include "transfer/text_pieces.h"
 
 namespace transfer {
 
@@ -185,9 +186,14 @@ Result<> FileSource::AddMessage(const FoundFile& file) {
   const std::optional<std::int64_t> date_us = listed.date_us ? listed.date_us : DeliveryDateOf(message->bytes);
   mail.date_us = date_us ? *date_us : ModificationTimeOf(file.path);
   mail.size_bytes = message->bytes.size();
-  // Neither name nor date counts: a copy of the file, or another run of readpst, changes both.
+  // Neither the file's name nor its time counts: a copy of it, or another run of readpst, changes both.
   mail.origin = mail::DigestOf("message " + WithoutReadpstNumbers(message->bytes));
-  AddMail(std::move(mail), false, FolderAt(listed.levels));
+  Folder* const folder = FolderAt(listed.levels);
+  if (listed.date_us) {
+    mail.former_origin = folder->Number(mail.origin);
+    mail.origin = mail::DigestOf(fmt::format("{} of {}", HexOf(mail.origin), *listed.date_us));
+  }
+  AddMail(std::move(mail), false, folder);
   return {};
 }
 
@@ -198,11 +204,16 @@ FileSource::Folder* FileSource::FolderAt(FolderLevels levels) {
   return &folders_[found->second];
 }
 
+Origin FileSource::Folder::Number(Origin origin) {
+  while (const std::uint64_t number = origins[origin]++) origin = RepeatedOrigin(origin, number);
+  return origin;
+}
+
 // Takeout writes a mail into the file of each of its labels, and a second run of readpst writes all files again. Equal
 // mails of one file have different origins by now.
 void FileSource::AddMail(SourceMail mail, bool may_be_copy, Folder* folder) {
   if (may_be_copy && folder->origins.contains(mail.origin)) return;
-  while (const std::uint64_t number = folder->origins[mail.origin]++) mail.origin = RepeatedOrigin(mail.origin, number);
+  mail.origin = folder->Number(mail.origin);
   mail.uid = 0;
   mail.uidl.clear();
   folder->mails.push_back(std::move(mail));

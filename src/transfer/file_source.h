@@ -55,6 +55,9 @@ class FileSource final : public MailSource {
     std::vector<SourceMail> mails{};
     std::map<Origin, std::uint64_t> origins{};  // How often each has come. Only within Folders().
     bool keeps_order = false;                   // Otherwise its mails are sorted by date.
+
+    // Returns another origin each time that it is given the same.
+    Origin Number(Origin origin);
   };
   explicit FileSource(FileSourceOptions options) : options_(std::move(options)) {}
   base::Result<> FindFile();

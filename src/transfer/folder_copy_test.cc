@@ -230,7 +230,6 @@ TEST(FolderCopy, LeavesEachContentAsOftenAsOneSideHadItWhereverItIsInterrupted) 
     SCOPED_TRACE(seed);
     base::Random random(seed);
     FolderAndMailbox both;
-    both.date_here_us = static_cast<std::int64_t>(random.Below(2)) * 5'000'000;
     const auto any_text = [&random] { return "Text " + std::to_string(random.Below(15)); };
     for (std::uint64_t i = random.Below(30); i > 0; --i) both.Deliver(any_text());
     const std::multiset<std::string> before = both.TextsHere();
@@ -268,6 +267,16 @@ TEST(FolderCopy, IgnoresNothingButLineEnds) {
     both.there = {{1, other}};
     both.CopyAll();
     EXPECT_EQ(both.here.size(), is_equal ? 1u : 2u) << other;
+  }
+}
+
+TEST(FolderCopy, TellsEqualMailsApartByTheSecondOfTheirDates) {
+  for (const auto& [date_here_us, mails] : {std::pair(999'999, 1u), std::pair(1'000'000, 2u)}) {
+    FolderAndMailbox both;
+    both.date_here_us = date_here_us;
+    both.Deliver(both.there[1] = "Power lost");
+    both.CopyAll();
+    EXPECT_EQ(both.here.size(), mails);
   }
 }
 
