@@ -53,7 +53,7 @@ Result<FileSource> FileSource::Open(FileSourceOptions options) {
   FileSource source(std::move(options));
   source.is_file_ = !std::filesystem::is_directory(source.options_.mbox.path, failed);
   Result<> found = source.is_file_ ? source.FindFile() : source.FindFiles();
-  if (!found) return std::move(found).error().In(source.options_.pst.empty() ? given : source.options_.pst);
+  if (!found) return std::move(found).error().In(given);
   return source;
 }
 
@@ -69,13 +69,11 @@ Result<> FileSource::FindFile() {
 }
 
 Result<> FileSource::FindFiles() {
-  ASSIGN_OR_RETURN(FileTree tree, FindMailFiles({.path = options_.mbox.path,
-                                                 .is_unpacked_pst = !options_.pst.empty(),
-                                                 .files_max = options_.mbox.mails_max}));
+  ASSIGN_OR_RETURN(FileTree tree, FindMailFiles({.path = options_.mbox.path, .files_max = options_.mbox.mails_max}));
   if (tree.files.empty()) {
     const std::vector<std::string>& others = tree.faults.empty() ? tree.notes : tree.faults;
-    const std::string_view what = options_.pst.empty() ? "mbox file in it, and no .eml file" : "mail in it";
-    return Error(Errc::kInvalid, fmt::format("it has no {}{}", what, others.empty() ? "" : "; " + others.front()));
+    return Error(Errc::kInvalid, fmt::format("it has no mbox file in it, and no .eml file{}",
+                                             others.empty() ? "" : "; " + others.front()));
   }
   for (std::string& fault : tree.faults) AddFault(std::move(fault));
   for (std::string& note : tree.notes) AddNote(std::move(note));
@@ -179,7 +177,7 @@ Result<> FileSource::AddMessage(const FoundFile& file) {
   const ListedMessage listed = found != listing_.end() ? found->second : ListedMessage{.levels = file.levels};
   if (!listed.is_wanted) return {};
   SourceMail mail;
-  mail.place = options_.pst.empty() ? file.path : options_.pst + file.path.substr(options_.mbox.path.size());
+  mail.place = file.path;
   Result<SavedMessage> message = ReadSavedMessage(file.path, options_.mbox.mail_bytes_max);
   if (!message) return std::move(message).error().In(mail.place);
   mail.flags = found != listing_.end() ? listed.flags : message->flags;
@@ -251,9 +249,7 @@ Result<std::vector<SourceMail>> FileSource::Mails(const SourceFolder& folder) {
 Result<std::string> FileSource::Read(const SourceFolder& folder, const SourceMail& mail, std::uint64_t bytes_max) {
   // In an mbox a From line stands before it.
   if (mail.offset == 0) {
-    const std::string path =
-        options_.pst.empty() ? mail.place : options_.mbox.path + mail.place.substr(options_.pst.size());
-    ASSIGN_OR_RETURN(SavedMessage message, ReadSavedMessage(path, options_.mbox.mail_bytes_max));
+    ASSIGN_OR_RETURN(SavedMessage message, ReadSavedMessage(mail.place, options_.mbox.mail_bytes_max));
     return std::move(message.bytes);
   }
   if (const std::string_view path = MboxSource::PathOf(mail); open_path_ != path) {

@@ -26,7 +26,6 @@ struct ListedMessage {
 struct FileSourceOptions {
   // `path` is the file or the folder, and the rest holds for each file. `mailbox` counts if is_one_mailbox().
   MboxSourceOptions mbox;
-  std::string pst{};  // The PST file that readpst has unpacked into the folder, if any. Sentences name that.
 };
 
 // An mbox is a mailbox, unless it has the labels of Google Takeout. Saved messages go into the mailbox of their folder.

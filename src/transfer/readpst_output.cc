@@ -7,8 +7,13 @@
 #include <fmt/format.h>
 
 #include "base/text.h"
+#include "mail/ascii.h"
+#include "mail/digest.h"
+#include "mail/header/date.h"
 #include "mail/header/header.h"
+#include "mail/header/thread_fields.h"
 #include "mail/text/charset.h"
+#include "mail/text/text.h"
 #include "store/special_use.h"
 
 namespace transfer {
@@ -51,6 +56,13 @@ std::string WithoutCalendarStamps(std::string text) {
   return text;
 }
 
+// Only letters and digits of ASCII count, since readpst may have garbled the others.
+std::string FirstLettersOf(std::string text) {
+  constexpr std::size_t kLettersMax = 2000;
+  std::erase_if(text, [](char c) { return !mail::IsAsciiAlnum(c); });
+  return text.substr(0, kLettersMax);
+}
+
 }  // namespace
 
 bool IsFromReadpst(std::string_view beginning) {
@@ -81,23 +93,20 @@ void NameOutlookFolders(const std::vector<FolderLevels*>& folders, bool has_stor
   }
 }
 
-// The lines are: <tab>"Inbox" - 12 items done, 3 items skipped.
-std::vector<std::string> SkippedByReadpst(std::string_view output) {
-  constexpr std::string_view kDone = " items done, ";
-  std::vector<std::string> sentences;
-  while (!output.empty()) {
-    std::string_view line = base::TakeUntil(&output, '\n');
-    const std::size_t done = line.rfind(kDone);
-    if (!line.starts_with("\t\"") || done == std::string_view::npos) continue;
-    const std::string_view folder = line.substr(1, line.rfind('"'));
-    line.remove_prefix(done + kDone.size());
-    const std::uint64_t items = base::ParseNumber<std::uint64_t>(base::TakeUntil(&line, ' ')).value_or(0);
-    if (items == 0) continue;
-    sentences.push_back(
-        fmt::format("readpst has left out {} items of the folder {}: they are tasks, notes or settings, or are damaged",
-                    items, folder));
-  }
-  return sentences;
+std::vector<Origin> KeysOfOutlookMail(std::string_view beginning) {
+  const auto field = [beginning](std::string_view name) { return mail::FindHeader(beginning, name).value_or(""); };
+  const std::string name =
+      fmt::format("<{}> {}", mail::OwnMessageIdIn(beginning), FirstLettersOf(mail::DecodeHeaderText(field("Subject"))));
+  std::vector<Origin> keys;
+  if (const auto date = mail::ParseDate(field("Date")))
+    keys.push_back(mail::DigestOf(fmt::format("{} of {}", name, base::SecondsOf(date->time))));
+  const mail::MimePart whole = mail::ScanMime(beginning);
+  const mail::MimePart* first = &whole;
+  while (first->IsMultipart()) first = &first->children.front();
+  const bool is_body = first->type == "text" && first->disposition != "attachment";
+  const std::string text = is_body ? FirstLettersOf(mail::DecodePartText(beginning, *first)) : "";
+  keys.push_back(mail::DigestOf(fmt::format("{} with {}", name, text)));
+  return keys;
 }
 
 }  // namespace transfer

@@ -1,4 +1,4 @@
-// What readpst makes of an Outlook PST file. Pure functions of hostile bytes. docs/decisions/0160-readpst.md
+// What readpst makes of an Outlook PST file. Pure functions of hostile bytes. docs/decisions/0160-pst-files.md
 #pragma once
 
 #include <string>
@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "transfer/folder_names.h"
+#include "transfer/mail_source.h"
 
 namespace transfer {
 
@@ -20,7 +21,9 @@ std::string WithoutReadpstNumbers(std::string_view mail);
 // inbox INBOX in any language. Without `has_store` that level must show by the folders below it.
 void NameOutlookFolders(const std::vector<FolderLevels*>& folders, bool has_store);
 
-// A sentence for each folder of which readpst's standard output says that it has skipped items.
-std::vector<std::string> SkippedByReadpst(std::string_view output);
+// Returns digests of what a message of a PST file keeps, whoever composes it: its id, subject and date, and then the
+// same with the start of its text in place of the date, which readpst does not always write. Without a date there is
+// only the second.
+std::vector<Origin> KeysOfOutlookMail(std::string_view beginning);
 
 }  // namespace transfer

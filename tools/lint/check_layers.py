@@ -60,6 +60,7 @@ CONTAINED = [
     (r"cctz/", ["vobject/time/zone.cc", "mail/time_text.cc"]),
     (r"libical/", ["vobject/recurrence_differential_test.cc"]),
     (r"spdlog/", ["base/log.cc"]),
+    (r"libpff|libbfio", ["transfer/pst/pst_reader.cc"]),
     (r"sodium", ["backup/repository"]),
     (r"nghttp2/", ["backup/target"]),
     (r"liburing", ["mffs/device"]),

@@ -70,6 +70,8 @@ Result<transfer::SortedMails> ImportRun::Mailbox::Sort(std::vector<SourceMail>* 
   if (run_->lessons_) run_->lessons_->BeginFolder(folder_->mailbox, target_->id);
   auto sorted = run_->sorter_->Sort(*folder_, *target_, mails, &run_->report_);
   if (!sorted) return Failure(std::move(sorted).error());
+  if (run_->mending_)
+    std::erase_if(sorted->missing, [this](const SourceMail* mail) { return run_->mending_->Take(*folder_, *mail); });
   // For a backup, the sorter has already looked for equal mails in all mailboxes.
   if (!run_->options_.is_backup)
     sorted->mailbox = store::MailboxId(base::ParseNumber<std::uint64_t>(target_->id).value_or(0));
