@@ -92,7 +92,7 @@ TEST_F(DocumentDecoderTest, ReadsPlainTextAsProgramsSaveIt) {
     EXPECT_EQ(found.outcome, kExtracted) << file;
     EXPECT_EQ(found.text, "für;4");
   }
-  EXPECT_THAT(decoder_.Extract("<?xml version='1.0'?><party name='heron'/>").text, testing::HasSubstr("heron"));
+  EXPECT_THAT(decoder_.Extract("<party name='heron'/>").text, testing::HasSubstr("heron"));
 }
 
 TEST_F(DocumentDecoderTest, TextThatEncodesItsContentIsNotComplete) {
@@ -141,10 +141,10 @@ TEST_F(DocumentDecoderTest, ReadsAWorkbookWhoseStreamsShareOneChainOfSectors) {
 
 TEST_F(DocumentDecoderTest, ReadsHtmlThatWasExportedAsAnOfficeFile) {
   using namespace std::string_view_literals;
-  EXPECT_EQ(decoder_.Extract("\xef\xbb\xbf\r\n<table><tr><td>m&uuml;ller<td>4711</table>").text, "müller 4711");
+  EXPECT_EQ(decoder_.Extract("\xef\xbb\xbf\r\n<html><table><tr><td>m&uuml;ller<td>4711</table>").text, "müller 4711");
   EXPECT_EQ(decoder_.Extract("<html><meta charset=windows-1251><style>p{}</style><p>\xe4\xe0").text, "да");
-  EXPECT_EQ(decoder_.Extract("<p>f\xfcr 5\x80").text, "für 5€") << "without a label";
-  EXPECT_EQ(decoder_.Extract("\xff\xfe<\0p\0>\0\xfc\0"sv).text, "ü");
+  EXPECT_EQ(decoder_.Extract("<body>f\xfcr 5\x80").text, "für 5€") << "without a label";
+  EXPECT_EQ(decoder_.Extract("\xff\xfe<\0a\0>\0\xfc\0"sv).text, "ü");
 }
 
 TEST_F(DocumentDecoderTest, NamesWhyAFileHasNoText) {

@@ -10,6 +10,7 @@
 #include "filter/decoder/documents/text_collector.h"
 #include "filter/decoder/documents/unzip.h"
 #include "filter/decoder/documents/zipped_document.h"
+#include "filter/learn/text/attached_format.h"
 #include "mail/mime/mime.h"
 #include "mail/text/charset.h"
 #include "mail/text/search_text.h"
@@ -55,8 +56,8 @@ TextOutcome ReadMarkup(std::string_view file, TextCollector* text) {
   text->Add(page.Finish());
   text->EndWord();
   // XML, such as an electronic invoice, has data in its attributes and needs no space between two values.
-  const bool is_xml = file.substr(mail::ByteOrderMarkOf(file).size_bytes).starts_with("<?xml");
-  return is_xml ? ReadPlainText(file, text) : TextOutcome::kExtracted;
+  return learn::FormatByContent(file) == learn::AttachedFormat::kHtml ? TextOutcome::kExtracted
+                                                                      : ReadPlainText(file, text);
 }
 
 // The Finder of macOS adds these to an archive.
