@@ -10,6 +10,9 @@ import { type Timing, timingPatch } from "./schedule";
 import type { EmailSubmission } from "./types";
 import { useWatched, WatchedList } from "./watched_list";
 
+const CANCEL = { undoStatus: "canceled" };
+const CANCEL_ATTEMPTS_MAX = 10;
+
 export const submissions = new WatchedList<EmailSubmission>(
   async (accountId) => (await call("EmailSubmission/get", { accountId, ids: null })).list,
 );
@@ -28,12 +31,17 @@ export function holdReasonOf({ undoStatus, deliveryStatus }: EmailSubmission): s
  * Repeats the change until its outcome is known. An earlier attempt or another device may have made it, so callers go by
  * the submission as it is afterwards.
  */
-async function change(account: MailAccount, id: Id, patch: Patch, onSuccess?: Patch) {
+async function change(account: MailAccount, id: Id, patch: Patch, onSuccess?: Patch, ifInState?: string) {
   const accountId = account.id;
   const outcome = await patiently(async () => {
     const batch = new Batch();
     const onSuccessUpdateEmail = onSuccess && { [id]: onSuccess };
-    const set = batch.add("EmailSubmission/set", { accountId, update: { [id]: patch }, onSuccessUpdateEmail });
+    const set = batch.add("EmailSubmission/set", {
+      accountId,
+      ifInState,
+      update: { [id]: patch },
+      onSuccessUpdateEmail,
+    });
     const get = batch.add("EmailSubmission/get", { accountId, ids: [id] });
     await batch.send();
     batch.checkAvailable();
@@ -46,18 +54,22 @@ async function change(account: MailAccount, id: Id, patch: Patch, onSuccess?: Pa
   return outcome;
 }
 
-async function cancel(account: MailAccount, id: Id, onSuccess?: Patch): Promise<void> {
-  const { refusal } = await change(account, id, { undoStatus: "canceled" }, onSuccess);
-  if (refusal) throw refusal;
-}
-
-/** Its Email becomes a draft again, in the folder with that role. */
+/**
+ * Its Email becomes a draft again, in the folder with that role. The server also agrees to cancel what is canceled
+ * already, and whoever did that may have edited and sent it since. The state lets only one device succeed.
+ */
 export async function cancelSubmission(account: MailAccount, id: Id, role: "drafts" | "trash" = "drafts") {
-  const { list } = await call("EmailSubmission/get", { accountId: account.id, ids: [id] });
-  if (list[0]?.undoStatus !== "canceled") return cancel(account, id, await filing(account, role));
-  // The server would agree, but whoever has canceled it may have edited and sent it since.
-  submissions.refresh(account.id);
-  throw new Error(t("write.canceled_before"));
+  const onSuccess = await filing(account, role);
+  for (let attempt = 1; ; attempt++) {
+    const { list, state } = await call("EmailSubmission/get", { accountId: account.id, ids: [id] });
+    if (list[0]?.undoStatus === "canceled") {
+      submissions.refresh(account.id);
+      throw new Error(t("write.canceled_before"));
+    }
+    const { refusal } = await change(account, id, CANCEL, onSuccess, state);
+    if (!refusal) return;
+    if (refusal.type !== "stateMismatch" || attempt === CANCEL_ATTEMPTS_MAX) throw refusal;
+  }
 }
 
 /** Gives it as it is afterwards. After a failure it has the time that it had. */
@@ -98,7 +110,8 @@ export async function cancelDeleted(
     const waits = { ...submission, isHeld: holdReasonOf(submission) !== undefined };
     if (!isCalledOff(waits, isAhead ? undefined : email, account.withRole("trash")?.id)) continue;
     // As a draft, it cannot be taken for sent mail if it comes back.
-    await cancel(account, submission.id, email && { "keywords/$draft": true });
+    const { refusal } = await change(account, submission.id, CANCEL, email && { "keywords/$draft": true });
+    if (refusal) throw refusal;
     count++;
   }
   return count;
