@@ -37,6 +37,7 @@ import { isFromOutside } from "./outside";
 import { calendarPartOf, hasPlainAlternative } from "./parts";
 import { Person } from "./person";
 import { blockSender, canBlock, canUnsubscribe, unsubscribe, unsubscribed } from "./sender_actions";
+import { writerOf } from "./writer";
 
 const isIn = (account: MailAccount, email: Email, role: Role) => email.mailboxIds[account.withRole(role)?.id ?? ""];
 
@@ -146,7 +147,7 @@ function Recipients(opened: Opened) {
   const [before, after] = t("read.to", { names: "\n" }).split("\n");
   const replyTo = otherReplyTo(opened).map((one) => withoutBidiControls(one.email));
   const folders = Object.keys(email.mailboxIds).flatMap((id) => account.mailbox(id) ?? []);
-  const writer = !account.isOwn && isIn(account, email, "sent") && body.sender?.[0];
+  const writer = !account.isOwn && isIn(account, email, "sent") && writerOf(body);
   return (
     <>
       <div class="read-recipients">

@@ -22,6 +22,8 @@ const PROPERTIES: (keyof EmailBody)[] = [
   "header:List-Post:asURLs",
   "header:List-Id:asText",
   "header:X-Original-To:asText:all",
+  "header:Sender:asAddresses:all",
+  "header:Return-Path",
   "header:Importance",
   "header:X-Priority",
   "header:Disposition-Notification-To:asAddresses",
