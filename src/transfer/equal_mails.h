@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "base/result.h"
+#include "transfer/mail_source.h"
 #include "transfer/stored_account.h"
 #include "transfer/uid_set.h"
 
@@ -36,8 +37,9 @@ class EqualMails {
   static base::Result<EqualMails> List(StoredAccount* account, store::MailboxId mailbox, UidSet* taken);
 
   bool empty() const { return unread_.empty() && read_.empty(); }
-  // Takes a mail with this content and date, if there is one.
-  base::Result<bool> Take(std::string_view bytes, std::int64_t date_us);
+  // Takes a mail with this content and the date of `mail`, if there is one. A guessed date only says where to look
+  // first.
+  base::Result<bool> Take(std::string_view bytes, const SourceMail& mail);
   // An estimate that reads nothing: it takes a mail of this size and date.
   bool TakeLikely(std::uint64_t size_bytes, std::int64_t date_us);
 
@@ -58,8 +60,10 @@ class EqualMails {
   EqualMails(StoredAccount* account, store::MailboxId mailbox, UidSet* taken)
       : account_(account), mailbox_(mailbox), taken_(taken) {}
 
+  // Without a second, here and below, a mail of any date is taken.
+  bool TakeRead(const Sha256& wanted, std::optional<std::int64_t> second);
   // Reads the mails of that size and second until one has the digest.
-  base::Result<bool> TakeUnread(const Sha256& wanted, std::uint64_t size_bytes, std::int64_t second);
+  base::Result<bool> TakeUnread(const Sha256& wanted, std::uint64_t size_bytes, std::optional<std::int64_t> second);
   base::Result<std::optional<Sha256>> ReadDigest(std::uint32_t uid);
   bool TakeIfFree(Place place);
 

@@ -183,6 +183,7 @@ Result<> FileSource::AddMessage(const FoundFile& file) {
   mail.flags = found != listing_.end() ? listed.flags : message->flags;
   const std::optional<std::int64_t> date_us = listed.date_us ? listed.date_us : DeliveryDateOf(message->bytes);
   mail.date_us = date_us ? *date_us : ModificationTimeOf(file.path);
+  mail.is_date_guessed = !listed.date_us;
   mail.size_bytes = message->bytes.size();
   // Neither the file's name nor its time counts: a copy of it, or another run of readpst, changes both.
   mail.origin = mail::DigestOf("message " + WithoutReadpstNumbers(message->bytes));

@@ -216,6 +216,8 @@ TEST_F(FileSourceTest, TellsEqualMessagesApartByTheDatesThatAnExportGivesThem) {
     source->Follow({{source->MessageFiles().at(0), {.date_us = date_us}}});
     return source->Mails(source->Folders()->at(0))->at(0);
   };
+  EXPECT_TRUE(described(std::nullopt).is_date_guessed);
+  EXPECT_FALSE(described(1'000'000).is_date_guessed);
   EXPECT_NE(described(1'000'000).origin, described(2'000'000).origin);
   EXPECT_EQ(described(1'000'000).former_origin, described(std::nullopt).origin)
       << "as released versions have stored it";

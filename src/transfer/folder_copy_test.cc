@@ -147,6 +147,7 @@ class FolderAndMailbox final : public MailSource, public CopyTarget, public Stor
       SourceMail& mail = page.mails.emplace_back();
       mail.uid = at->first;
       mail.size_bytes = at->second.size();
+      mail.is_date_guessed = guesses_dates;
       mail.origin = {static_cast<std::uint8_t>(mail.uid), uid_validity};
       page.next_uid = mail.uid + 1;
     }
@@ -206,6 +207,7 @@ class FolderAndMailbox final : public MailSource, public CopyTarget, public Stor
   std::map<std::uint32_t, std::string> here;
   std::uint8_t uid_validity = 1;
   std::int64_t date_here_us = 0;
+  bool guesses_dates = false;
   std::uint32_t unreadable_there = 0;
   std::uint32_t damaged_here = 0;
   int downloads = 0;
@@ -278,6 +280,16 @@ TEST(FolderCopy, TellsEqualMailsApartByTheSecondOfTheirDates) {
     both.CopyAll();
     EXPECT_EQ(both.here.size(), mails);
   }
+}
+
+TEST(FolderCopy, LetsAGuessedDateMatchAnyDate) {
+  FolderAndMailbox both;
+  both.guesses_dates = true;
+  both.date_here_us = 5'000'000;
+  both.there = {{1, "b"}, {2, "a"}, {3, "a"}};
+  for (const char* text : {"a", "b"}) both.Deliver(text);
+  both.CopyAll();
+  EXPECT_EQ(both.TextsHere(), (std::multiset<std::string>{"a", "a", "b"}));
 }
 
 TEST(FolderCopy, ReadsEachMailOnceAndKeepsASmallRecord) {
