@@ -207,21 +207,32 @@ Result<std::string> ReadPieceOfMail(TransferNode* node, const std::string& mailb
 
 Result<> ReplaceMail(TransferNode* node, const std::string& mailbox_id, const TargetMail& mail, std::string bytes) {
   // The node takes an origin only once, so a repeated call stores no second copy.
-  const json::object described{{"origin", mail::HexDigestOf(fmt::format("repaired {} {}", mailbox_id, mail.uid))},
+  const json::object described{{"origin", transfer::HexOf(OriginOfReplacement(mailbox_id, mail.uid))},
                                {"flags", admin::JsonTexts(mail.flags)},
                                {"date", mail.date_us},
                                {"size", bytes.size()}};
-  ASSIGN_OR_RETURN(const json::object answer,
-                   node->CallWithBody("mailbox.import", {{"id", mailbox_id}, {"mails", json::array{described}}},
-                                      {std::move(bytes)}));
-  const std::vector<json::object> outcomes = RowsOf(answer, "mails");
-  if (outcomes.empty()) return Error(Errc::kUnsupported, "the node's response is invalid");
-  if (!outcomes.front().contains("uid")) {
+  const json::object request{{"id", mailbox_id}, {"mails", json::array{described}}};
+  std::vector<std::string> pieces;
+  pieces.push_back(std::move(bytes));
+  for (BusyPauses pauses;;) {
+    ASSIGN_OR_RETURN(const json::object answer, node->CallWithBody("mailbox.import", request, pieces));
+    const std::vector<json::object> outcomes = RowsOf(answer, "mails");
+    if (outcomes.empty()) return Error(Errc::kUnsupported, "the node's response is invalid");
+    if (outcomes.front().contains("uid")) return ExpungeMail(node, mailbox_id, mail.uid);
     const std::string code = TextOf(outcomes.front(), "code");
     const bool is_of_mail = code == ToString(Errc::kInvalid) || code == ToString(Errc::kLimit);
-    return Error(is_of_mail ? Errc::kInvalid : Errc::kIo, TextOf(outcomes.front(), "error"));
+    if (code != ToString(Errc::kBusy))
+      return Error(is_of_mail ? Errc::kInvalid : Errc::kIo, TextOf(outcomes.front(), "error"));
+    RETURN_IF_ERROR(pauses.Pause());
   }
-  RETURN_IF_ERROR(node->Call("mailbox.expunge", {{"id", mailbox_id}, {"uid", mail.uid}}));
+}
+
+transfer::Origin OriginOfReplacement(const std::string& mailbox_id, std::uint32_t uid) {
+  return mail::DigestOf(fmt::format("repaired {} {}", mailbox_id, uid));
+}
+
+Result<> ExpungeMail(TransferNode* node, const std::string& mailbox_id, std::uint32_t uid) {
+  RETURN_IF_ERROR(node->Call("mailbox.expunge", {{"id", mailbox_id}, {"uid", uid}}));
   return {};
 }
 

@@ -77,8 +77,11 @@ base::Result<std::string> ReadPieceOfMail(TransferNode* node, const std::string&
                                           std::uint64_t offset);
 
 // Stores `bytes` with the flags and the date of `mail`, and then expunges the mail with its UID. May be repeated.
-// Errors: kInvalid (the node refuses this one mail), kIo, as of TransferNode::Call.
+// Errors: kInvalid (the node refuses this one mail), kBusy, kIo, as of TransferNode::Call.
 base::Result<> ReplaceMail(TransferNode* node, const std::string& mailbox_id, const transfer::TargetMail& mail,
                            std::string bytes);
+// Returns the origin under which ReplaceMail stores the replacement of this mail.
+transfer::Origin OriginOfReplacement(const std::string& mailbox_id, std::uint32_t uid);
+base::Result<> ExpungeMail(TransferNode* node, const std::string& mailbox_id, std::uint32_t uid);
 
 }  // namespace app

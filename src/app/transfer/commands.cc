@@ -70,7 +70,10 @@ std::string SummaryOfImport(const ImportReport& report, bool is_dry_run) {
       fmt::format("{} {} ({}) of {}", is_dry_run ? dry_run_verb : "imported", base::Counted(report.imported, "mail"),
                   ReadableBytes(report.bytes), base::Counted(report.mailboxes, "mailbox"));
   if (report.scripts > 0) text += " and " + base::Counted(report.scripts, "Sieve script");
-  if (report.mended > 0) text += fmt::format("; mended {} of an earlier import", base::Counted(report.mended, "mail"));
+  if (report.mended > 0) {
+    text += fmt::format("; {} {} of an earlier import", is_dry_run ? "would mend" : "mended",
+                        base::Counted(report.mended, "mail"));
+  }
   if (report.were_there > 0) text += fmt::format("; {} were there already", report.were_there);
   if (report.deleted > 0) {
     text += fmt::format("; {} were deleted or moved here since, and stay so without --deleted", report.deleted);

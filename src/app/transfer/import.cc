@@ -95,7 +95,7 @@ Result<ImportReport> ImportRun::Run() {
   RETURN_IF_ERROR(Place(*account, &folders));
   if (options_.teaches_filter && !restores_ && !options_.is_dry_run) lessons_.emplace(*account, folders);
   ASSIGN_OR_RETURN(Prepared prepared, PrepareAll(*account, std::move(folders)));
-  if (options_.mends_readpst && !options_.is_dry_run) RETURN_IF_ERROR(Mend(prepared));
+  if (options_.mends_readpst) RETURN_IF_ERROR(Mend(*account, prepared));
   for (auto& [folder, target] : prepared) RETURN_IF_ERROR(ImportFolder(folder, std::move(target)));
   if (!account->mailboxes.empty()) RETURN_IF_ERROR(CountMailsHere());
   if (lessons_) TeachFilter();
@@ -222,11 +222,11 @@ Result<ImportRun::Prepared> ImportRun::PrepareAll(const AccountListing& account,
   return prepared;
 }
 
-Result<> ImportRun::Mend(const Prepared& prepared) {
+Result<> ImportRun::Mend(const AccountListing& account, const Prepared& prepared) {
   std::vector<ReadpstMending::Folder> folders;
-  for (const auto& [folder, target] : prepared) folders.push_back({&folder, target.value().id});
+  for (const auto& [folder, target] : prepared) folders.push_back({&folder, target ? target->id : ""});
   ASSIGN_OR_RETURN(const std::vector<std::string> refusals,
-                   mending_.emplace(node_, source_, &report_).Run(options_.address, folders));
+                   mending_.emplace(node_, source_, &report_, options_.is_dry_run).Run(account, folders));
   for (const std::string& refusal : refusals) Failed(refusal);
   return {};
 }

@@ -72,7 +72,7 @@ class ImportRun {
   base::Result<> KeepChosen(Folders* folders) const;
   void FollowRenames(const AccountListing& account, Folders* folders);
   base::Result<Prepared> PrepareAll(const AccountListing& account, Folders folders);
-  base::Result<> Mend(const Prepared& prepared);
+  base::Result<> Mend(const AccountListing& account, const Prepared& prepared);
   bool SkipsLostUids() const;
   base::Result<Target> Prepare(const transfer::SourceFolder& folder);
   base::Result<> ImportFolder(const transfer::SourceFolder& folder, std::optional<Target> target);

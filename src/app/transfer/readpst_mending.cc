@@ -1,20 +1,18 @@
 #include "app/transfer/readpst_mending.h"
 
 #include <algorithm>
-#include <string_view>
-#include <tuple>
 
 #include <fmt/format.h>
 
 #include "base/text.h"
 #include "mail/digest.h"
-#include "transfer/readpst_output.h"
 #include "transfer/text_pieces.h"
 
 namespace app {
 
 using base::Errc;
 using base::Result;
+using transfer::Likeness;
 
 namespace {
 
@@ -36,14 +34,15 @@ std::vector<std::string> FlagsOfMendedMail(const std::vector<std::string>& here,
 
 }  // namespace
 
-Result<std::vector<std::string>> ReadpstMending::Run(const std::string& address, const std::vector<Folder>& folders) {
-  RETURN_IF_ERROR(Scan(address));
+Result<std::vector<std::string>> ReadpstMending::Run(const AccountListing& account,
+                                                     const std::vector<Folder>& folders) {
+  for (const AccountMailbox& mailbox : account.mailboxes) RETURN_IF_ERROR(Scan(mailbox.id));
   if (old_mails_.empty()) return refusals_;
   ASSIGN_OR_RETURN(const std::vector<NewMail> mails, ListNewMails(folders));
-  // The sent and the received copy of a mail have the same keys, so each first gets the one in its own folder.
-  for (const bool may_have_moved : {false, true}) {
+  // The sent and the received copy of a mail are alike, so each first gets the one in its own folder.
+  for (const Pass pass : {Pass{Likeness::kSame, false}, {Likeness::kSame, true}, {Likeness::kLikely, false}}) {
     for (const NewMail& mail : mails) {
-      if (!marks_now_.contains(mail.mark)) RETURN_IF_ERROR(ReplaceOne(mail, may_have_moved));
+      if (!marks_now_.contains(mail.mark)) RETURN_IF_ERROR(ReplaceOne(mail, pass));
     }
   }
   return refusals_;
@@ -57,21 +56,33 @@ bool ReadpstMending::Take(const transfer::SourceFolder& folder, const transfer::
   return true;
 }
 
-Result<> ReadpstMending::Scan(const std::string& address) {
-  ASSIGN_OR_RETURN(const AccountListing account, ListAccount(node_, address));
-  for (const AccountMailbox& mailbox : account.mailboxes) {
-    ASSIGN_OR_RETURN(std::vector<transfer::TargetMail> mails, ListMails(node_, mailbox.id));
-    for (transfer::TargetMail& mail : mails) {
-      const Result<std::string> beginning = ReadPieceOfMail(node_, mailbox.id, mail.uid, 0);
-      if (!beginning && (beginning.error().code() == Errc::kNotFound || beginning.error().code() == Errc::kCorrupt))
-        continue;
-      RETURN_IF_ERROR(beginning);
-      if (std::string_view text = *beginning; base::TakePrefix(&text, kMendedField)) {
-        marks_before_.emplace(base::TakeUntil(&text, '\r'));
-      } else if (transfer::IsFromReadpst(text)) {
-        old_mails_.emplace(transfer::KeysOfOutlookMail(text).front(), OldMail{mailbox.id, std::move(mail)});
-      }
+Result<> ReadpstMending::Scan(const std::string& mailbox_id) {
+  ASSIGN_OR_RETURN(std::vector<transfer::TargetMail> mails, ListMails(node_, mailbox_id));
+  std::vector<OldMail> found;
+  for (transfer::TargetMail& mail : mails) {
+    const Result<std::string> beginning = ReadPieceOfMail(node_, mailbox_id, mail.uid, 0);
+    if (!beginning && (beginning.error().code() == Errc::kNotFound || beginning.error().code() == Errc::kCorrupt))
+      continue;
+    RETURN_IF_ERROR(beginning);
+    if (std::string_view text = *beginning; base::TakePrefix(&text, kMendedField)) {
+      marks_before_.emplace(base::TakeUntil(&text, '\r'));
+    } else if (transfer::IsFromReadpst(text)) {
+      found.push_back({mailbox_id, std::move(mail), transfer::TraitsOfOutlookMail(text)});
     }
+  }
+  return AddOldMails(mailbox_id, std::move(found));
+}
+
+// An interrupted run may have stored a replacement, and the node takes no second one. If that one has left the mailbox,
+// the old mail may be the only copy, and stays.
+Result<> ReadpstMending::AddOldMails(const std::string& mailbox_id, std::vector<OldMail> mails) {
+  std::vector<transfer::Origin> origins;
+  for (const OldMail& old : mails) origins.push_back(OriginOfReplacement(mailbox_id, old.mail.uid));
+  ASSIGN_OR_RETURN(const std::vector<store::KnownOrigin> replacements, FindOrigins(node_, mailbox_id, origins));
+  for (std::size_t i = 0; i < mails.size(); ++i) {
+    if (replacements[i].is_here && !is_dry_run_) RETURN_IF_ERROR(ExpungeMail(node_, mailbox_id, mails[i].mail.uid));
+    const std::pair key(mails[i].traits.name, mails[i].traits.second);
+    if (replacements[i].uid == 0) old_mails_.emplace(key, std::move(mails[i]));
   }
   return {};
 }
@@ -82,25 +93,26 @@ Result<std::vector<ReadpstMending::NewMail>> ReadpstMending::ListNewMails(const 
     ASSIGN_OR_RETURN(std::vector<transfer::SourceMail> listed, source_->Mails(*folder.source));
     transfer::LeaveOutForeignFlags(&listed);
     for (const transfer::SourceMail& mail : listed) {
+      std::string mark = MendingMarkOf(*folder.source, mail);
+      if (marks_before_.contains(mark)) continue;
       ASSIGN_OR_RETURN(const std::string bytes, source_->Read(*folder.source, mail, UINT64_MAX));
-      mails.push_back({&folder, mail, MendingMarkOf(*folder.source, mail), transfer::KeysOfOutlookMail(bytes)});
+      mails.push_back({&folder, mail, std::move(mark), transfer::TraitsOfOutlookMail(bytes)});
     }
   }
   // All of it is told again when the folders are imported.
   (void)source_->TakeFaults();
   (void)source_->TakeNotes();
-  // Of two equal mails, the one that an interrupted run has not reached gets the old mail that is left.
-  std::ranges::sort(mails, {}, [this](const NewMail& mail) {
-    return std::tuple(marks_before_.contains(mail.mark), mail.mail.date_us, mail.mail.offset);
-  });
+  std::ranges::sort(mails, {}, [](const NewMail& mail) { return std::pair(mail.mail.date_us, mail.mail.offset); });
   return mails;
 }
 
-Result<> ReadpstMending::ReplaceOne(const NewMail& mail, bool may_have_moved) {
-  for (const transfer::Origin& key : mail.keys) {
-    const auto [begin, end] = old_mails_.equal_range(key);
+Result<> ReadpstMending::ReplaceOne(const NewMail& mail, Pass pass) {
+  for (const std::optional<std::int64_t> second : {mail.traits.second, {}}) {
+    const auto [begin, end] = old_mails_.equal_range({mail.traits.name, second});
     const auto found = std::find_if(begin, end, [&](const auto& entry) {
-      return may_have_moved || entry.second.mailbox_id == mail.folder->mailbox_id;
+      const OldMail& old = entry.second;
+      return (pass.may_have_moved || old.mailbox_id == mail.folder->mailbox_id) &&
+             transfer::CompareOutlookMails(old.traits, mail.traits) == pass.likeness;
     });
     if (found == end) continue;
     marks_now_.insert(mail.mark);
@@ -110,17 +122,24 @@ Result<> ReadpstMending::ReplaceOne(const NewMail& mail, bool may_have_moved) {
 }
 
 Result<> ReadpstMending::Replace(const OldMail& old, const NewMail& mail) {
+  if (mail.mail.is_incomplete) {
+    Refuse(mail, "the file has only a part of it");
+    return {};
+  }
   ASSIGN_OR_RETURN(std::string bytes, source_->Read(*mail.folder->source, mail.mail, UINT64_MAX));
   bytes.insert(0, fmt::format("{}{}\r\n", kMendedField, mail.mark));
   transfer::TargetMail mended = old.mail;
   mended.flags = FlagsOfMendedMail(old.mail.flags, mail.mail.flags);
   mended.date_us = mail.mail.date_us;
-  const Result<> replaced = ReplaceMail(node_, old.mailbox_id, mended, std::move(bytes));
+  const Result<> replaced = is_dry_run_ ? Result<>() : ReplaceMail(node_, old.mailbox_id, mended, std::move(bytes));
   if (replaced) report_->mended += 1;
   if (replaced || replaced.error().code() != Errc::kInvalid) return replaced;
-  refusals_.push_back(
-      fmt::format("{}: it stays as the earlier import left it: {}", mail.mail.place, replaced.error().message()));
+  Refuse(mail, replaced.error().message());
   return {};
+}
+
+void ReadpstMending::Refuse(const NewMail& mail, std::string_view reason) {
+  refusals_.push_back(fmt::format("{}: it stays as the earlier import left it: {}", mail.mail.place, reason));
 }
 
 }  // namespace app

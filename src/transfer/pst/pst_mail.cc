@@ -18,6 +18,7 @@
 #include "mail/wrappers/rtf.h"
 #include "mail/wrappers/tnef.h"
 #include "transfer/from_line.h"
+#include "transfer/readpst_output.h"
 #include "vobject/component.h"
 #include "vobject/time/date_time.h"
 
@@ -79,6 +80,18 @@ std::set<std::string_view> ContentIdsIn(std::string_view html) {
     html.remove_prefix(id.size());
   }
   return ids;
+}
+
+// Returns whether the RTF has a picture, an object, a table or deleted words. Outlook gives all rich text a font and a
+// colour, so those would put an attachment on every mail.
+bool SaysMoreThanItsText(std::string_view rtf) {
+  constexpr std::string_view kControlWords[] = {"\\pict", "\\object", "\\trowd", "\\strike"};
+  return std::ranges::any_of(kControlWords, [rtf](std::string_view word) { return rtf.contains(word); });
+}
+
+// Outlook gives the same type to its binary .msg files, which must not be treated as lines.
+bool IsInternetMail(const mail::TnefFile& file) {
+  return mail::EqualsIgnoreCase(file.type, "message/rfc822") && !file.content.empty() && !file.content.contains('\0');
 }
 
 // One message, at any depth. It takes its objects from the front of `rest`.
@@ -171,6 +184,8 @@ class PstComposition {
     const bool is_plain = std::string_view(*rtf).substr(0, kRtfHeaderBytes).contains("\\fromtext");
     if (!is_plain && !mail::Trim(read.text).empty()) losses_->insert(PstLoss::kFormatting);
     if (text_.empty()) text_ = std::move(read.text);
+    if (SaysMoreThanItsText(*rtf))
+      attached_.push_back({"application/rtf", *rtf, PartEncoding::kBase64, std::string(kRtfBodyName)});
   }
 
   void AddAttachment(const PstObject& attachment) {
@@ -188,7 +203,7 @@ class PstComposition {
         attached_.push_back({"text/plain; charset=utf-8", std::move(path), PartEncoding::kBase64, file.name + ".txt"});
     } else if (file.content.empty() && LacksContent(attachment)) {
       losses_->insert(PstLoss::kDamagedPart);
-    } else if (mail::EqualsIgnoreCase(file.type, "message/rfc822") && !file.content.empty()) {
+    } else if (IsInternetMail(file)) {
       attached_.push_back({"message/rfc822", std::string(file.content), PartEncoding::kNone, file.name});
     } else {
       const bool is_shown = mail::HasUsableContentId(file) && content_ids_.contains(file.content_id);
@@ -308,7 +323,8 @@ SourceMail DescribePstMail(const PstItem& item) {
   for (const Pid id : {Pid::kCreationTime, Pid::kSubmitTime, Pid::kDeliveryTime}) {
     if (const auto time = message.Time(id)) mail.date_us = base::MicrosOf(*time);
   }
-  if (mail.date_us == 0) mail.date_us = DeliveryDateOf(message.Text(Pid::kTransportHeader, "")).value_or(0);
+  mail.is_date_guessed = mail.date_us == 0;
+  if (mail.is_date_guessed) mail.date_us = DeliveryDateOf(message.Text(Pid::kTransportHeader, "")).value_or(0);
   mail::Digest digest;
   digest.Update(fmt::format("pst of {}", mail.date_us));
   for (const PstObject& object : item.objects) {

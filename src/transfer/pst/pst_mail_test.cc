@@ -56,6 +56,9 @@ class PstMailTest : public testing::Test {
     losses_.clear();
     mail_ = ComposePstMail(item, directory_, &losses_);
   }
+  Likeness LikenessOf(const std::string& of_readpst) const {
+    return CompareOutlookMails(TraitsOfOutlookMail(of_readpst), TraitsOfOutlookMail(mail_));
+  }
   std::string Field(std::string_view name) const {
     return mail::Unfold(mail::FindHeader(mail_, name).value_or("none"));
   }
@@ -133,6 +136,7 @@ TEST_F(PstMailTest, ReadsEachKindOfBody) {
       {{Rtf(R"({\rtf1\fromhtml1{\*\htmltag <p>}a})")}, "html:<p>a", {}},
       {{Rtf(R"({\rtf1\fromtext a})")}, "plain:a", {}},
       {{Rtf(R"({\rtf1\b a})")}, "plain:a", {PstLoss::kFormatting}},
+      {{Rtf(R"({\rtf1 a{\pict 00}})")}, R"(mixed(plain:a rtf:{\rtf1 a{\pict 00}}))", {PstLoss::kFormatting}},
       {{Bytes(Pid::kRtfCompressed, "damaged")}, "plain:", {PstLoss::kDamagedPart}},
       {{Text(Pid::kReportText, "Not delivered")}, "plain:Not delivered", {}},
       {{Number(Pid::kMessageFlags, 0x10)}, "plain:", {PstLoss::kDamagedPart}},
@@ -166,6 +170,14 @@ TEST_F(PstMailTest, CountsTheAttachmentsThatItCannotCarry) {
   }
 }
 
+TEST_F(PstMailTest, KeepsTheBytesOfABinaryFileThatIsLabelledAsAMail) {
+  const std::string msg("\xd0\xcf\x11\xe0\n\0\r.", 8);
+  Compose({Message({}), Attachment({Text(Pid::kAttachType, "message/rfc822"), Bytes(Pid::kAttachData, msg)})});
+  EXPECT_EQ(Outline(), "mixed(plain: octet-stream:" + msg + ")");
+  Compose({Message({}), Attachment({Text(Pid::kAttachType, "message/rfc822"), Bytes(Pid::kAttachData, "To: a\n\nb")})});
+  EXPECT_EQ(Outline(), "mixed(plain: rfc822(plain:b))");
+}
+
 TEST_F(PstMailTest, LeavesSignedMailAsItWasSigned) {
   const std::string entity =
       "Content-Type: multipart/signed; boundary=b\r\n\r\n--b\r\n\r\nText \r\n--b\r\n\r\nSignature\r\n--b--\r\n";
@@ -194,7 +206,7 @@ TEST_F(PstMailTest, KnowsAMailByItsContentAndDateAndNotByItsFlags) {
   EXPECT_THAT(described(1, 2).flags, ElementsAre("\\Flagged"));
 }
 
-TEST_F(PstMailTest, SharesAKeyOnlyWithWhatReadpstMadeOfTheSameMail) {
+TEST_F(PstMailTest, IsOnlyLikeWhatReadpstMadeOfTheSameMail) {
   Compose({Message({Text(Pid::kSubject, "Grüße"), Text(Pid::kMessageId, "<1@b.test>"), Text(Pid::kBody, "Text"),
                     Time(Pid::kSubmitTime, 1'700'000'000)})});
   const std::pair<std::string, bool> cases[] = {
@@ -204,9 +216,41 @@ TEST_F(PstMailTest, SharesAKeyOnlyWithWhatReadpstMadeOfTheSameMail) {
       {"Message-Id: <1@b.test>\r\n\r\nText", true},
       {"Message-Id: <1@b.test>\r\n\r\nOther text", false},
   };
-  for (const auto& [rest, is_same] : cases) {
-    const Origin key = KeysOfOutlookMail("Subject: Gr??e\r\n" + rest).front();
-    EXPECT_EQ(std::ranges::count(KeysOfOutlookMail(mail_), key), is_same ? 1 : 0) << rest;
+  for (const auto& [rest, is_same] : cases)
+    EXPECT_EQ(LikenessOf("Subject: Gr??e\r\n" + rest), is_same ? Likeness::kSame : Likeness::kOther) << rest;
+}
+
+TEST_F(PstMailTest, NeedsMoreThanADateToBeLikeAMailWithoutAnId) {
+  const std::string date = "Date: 14 Nov 2023 22:13:20 +0000\r\n";
+  const std::string word = "<style>" + std::string(3000, 'a') + "</style>";
+  const std::string html = "Content-Type: text/html; charset=utf-8\r\n\r\n" + word;
+  const std::string rtf = "Content-Type: application/rtf; name=rtf-body.rtf\r\n\r\n";
+  const struct {
+    std::string subject;
+    PstProperty body;
+    std::string of_readpst;
+    Likeness likeness;
+  } cases[] = {
+      {"Да", Text(Pid::kBody, "Текст 1"), date + "Subject: Да\r\n\r\nТекст 1", Likeness::kSame},
+      {"Да", Text(Pid::kBody, "Текст 1"), date + "Subject: Нет\r\n\r\nТекст 1", Likeness::kOther},
+      {"Да", Text(Pid::kBody, "Текст 1"), date + "Subject: Да\r\n\r\nДругой 1", Likeness::kOther},
+      {"Hi", Text(Pid::kBody, "Dear Ann"), date + "Subject: Hi\r\n\r\nDear Bob", Likeness::kOther},
+      {"Hi", Text(Pid::kBody, "Dear all"), date + "To: Bob\r\nSubject: Hi\r\n\r\nDear all", Likeness::kOther},
+      {"Hi", Text(Pid::kBody, "Viele Grüße"), date + "Subject: Hi\r\n\r\nViele Gr??e", Likeness::kLikely},
+      {"Hi", Text(Pid::kBody, ""), date + "Subject: Hi\r\n\r\n", Likeness::kLikely},
+      {"Hi", Text(Pid::kBody, ""), "Subject: Hi\r\n\r\n", Likeness::kOther},
+      {"", Text(Pid::kBody, ""), date + "\r\n", Likeness::kOther},
+      {"", Text(Pid::kHtml, word + "你好"), html + "你好", Likeness::kSame},
+      {"", Text(Pid::kHtml, word + "你好"), html + "再见", Likeness::kOther},
+      {"", Rtf(R"({\rtf1\b a})"), rtf + R"({\rtf1\b a})", Likeness::kSame},
+      {"", Rtf(R"({\rtf1\b a})"), rtf + R"({\rtf1\b b})", Likeness::kOther},
+  };
+  for (const auto& [subject, body, of_readpst, likeness] : cases) {
+    Compose({Message({Text(Pid::kSubject, subject), body, Time(Pid::kSubmitTime, 1'700'000'000)}),
+             Recipient({Text(Pid::kDisplayName, "Lee, Ann"), Text(Pid::kAddress, "a@b.test")}),
+             Recipient({Text(Pid::kAddress, "c@b.test")})});
+    const std::string to = of_readpst.contains("To: ") ? "" : "To: Lee, Ann; c@b.test\r\n";
+    EXPECT_EQ(LikenessOf(to + of_readpst), likeness) << of_readpst;
   }
 }
 

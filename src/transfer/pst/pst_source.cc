@@ -156,8 +156,8 @@ Result<std::vector<SourceMail>> PstSource::Mails(const SourceFolder& folder) {
                              base::CutText(SubjectOfPstMessage(item.objects.front()), kShownSubjectBytesMax));
     PstLosses losses;
     mail.size_bytes = ComposePstMail(item, directory_, &losses).size();
-    if (losses.erase(PstLoss::kDamagedPart) > 0)
-      AddFault(fmt::format("{}: {}", mail.place, DescribePstLoss(PstLoss::kDamagedPart)));
+    mail.is_incomplete = losses.erase(PstLoss::kDamagedPart) > 0;
+    if (mail.is_incomplete) AddFault(fmt::format("{}: {}", mail.place, DescribePstLoss(PstLoss::kDamagedPart)));
     for (const PstLoss loss : losses) counts[loss] += 1;
   }
   for (const auto& [loss, count] : counts)

@@ -11,6 +11,7 @@ import json
 import os
 import poplib
 import re
+import select
 import shutil
 import signal
 import smtplib
@@ -510,16 +511,25 @@ class TransferTest(unittest.TestCase):
         self.assertEqual([part["Subject"] for part in parts if part["Subject"]], ["outer", "inner", "core"])
         self.assertEqual([part.get_content() for part in parts if part.get_filename() == "offer.pdf"], [b"%PDF\0"] * 2)
 
+    def node_after_readpst(self, folders):
+        os.mkdir(self.path("earlier"))
+        subprocess.run(["readpst", "-q", "-D", "-e", "-8", "-o", self.path("earlier"), self.write("a.pst", pst_file(folders))], check=True)
+        node = self.node()
+        node.run("import", "mbox", ALICE, self.path("earlier"))
+        return node
+
+    def import_pst(self, node, folders, *options):
+        """Returns how many mails were imported, mended, and there already."""
+        done = json.loads(node.run("import", "mbox", ALICE, self.write("a.pst", pst_file(folders)), "--json", *options).stdout)
+        return done["imported"], done["mended"], done["were_there"]
+
     def test_a_pst_import_mends_what_readpst_has_composed(self):
         def sent(subject):
             return {**pst_item("IPM.Note", subject), pst.AUTHOR_NAME: "Alice", pst.SENT: BASE_DATE, pst.BODY: "Text", pst.LAST_VERB: 102}
 
         draft = {**pst_item("IPM.Note", "draft"), pst.BODY: "No date", pst.FLAGS: 8}
         folders = {"Inbox": [pst_mail("read", True), sent("twice"), sent("moved"), draft], "Work": [sent("twice"), sent("twice")]}
-        os.mkdir(self.path("earlier"))
-        subprocess.run(["readpst", "-q", "-D", "-e", "-8", "-o", self.path("earlier"), self.write("a.pst", pst_file(folders))], check=True)
-        node = self.node()
-        node.run("import", "mbox", ALICE, self.path("earlier"))
+        node = self.node_after_readpst(folders)
         client = self.imap(node)
 
         def find(subject):
@@ -529,23 +539,70 @@ class TransferTest(unittest.TestCase):
         client.uid("STORE", find("read"), "FLAGS", "(\\Flagged)")
         client.uid("MOVE", find("moved"), "Trash")
         folders["Inbox"].append(pst_mail("new"))
-        path = self.write("a.pst", pst_file(folders))
-
-        def counts():
-            done = json.loads(node.run("import", "mbox", ALICE, path, "--json").stdout)
-            return done["imported"], done["mended"], done["were_there"]
-
-        self.assertEqual(counts(), (1, 6, 0))
+        before = self.mails(node)
+        self.assertEqual(self.import_pst(node, folders, "--dry-run"), (7, 6, 0))
+        self.assertEqual(self.mails(node), before)
+        self.assertEqual(self.import_pst(node, folders), (1, 6, 0))
         wanted = {"INBOX": ["draft", "new", "read", "twice"], "Trash": ["moved"], "Work": ["twice", "twice"]}
         self.assertEqual(self.subjects(node), wanted)
         ((flags, _, text),) = self.mails(node, "Trash").values()
         self.assertEqual(("\\Answered" in flags, b"MAILER-DAEMON" in text), (True, False))
         client.select("Trash")
         client.uid("MOVE", find("moved"), "Junk")
-        self.assertEqual(counts(), (0, 0, 7))
+        self.assertEqual(self.import_pst(node, folders, "--dry-run"), (7, 0, 7))
+        self.assertEqual(self.import_pst(node, folders), (0, 0, 7))
         wanted["Junk"] = wanted.pop("Trash")
         self.assertEqual(self.subjects(node), wanted)
         self.assertIn({"\\Flagged"}, self.flags(node))
+
+    def test_mending_keeps_a_mail_that_the_file_has_only_in_part_or_not_at_all(self):
+        offer = {pst.ATTACH_METHOD: 1, pst.ATTACH_NAME: "offer.pdf", pst.ATTACH_DATA: b"%PDF"}
+        damaged = {**pst_mail("offer"), pst.FLAGS: 0x10}
+        node = self.node_after_readpst({"Inbox": [{**damaged, pst.ATTACHMENTS: [offer]}, {**pst_mail("Да"), pst.BODY: "Один"}]})
+        before = self.mails(node)
+        path = self.write("a.pst", pst_file({"Inbox": [damaged, {**pst_mail("Нет"), pst.BODY: "Два"}]}))
+        done = node.run("import", "mbox", ALICE, path, check=False)
+        self.assertEqual(done.returncode, 1)
+        self.assertIn('"offer": it stays as the earlier import left it', done.stderr)
+        after = self.mails(node)
+        self.assertEqual(({uid: after.get(uid) for uid in before}, len(after)), (before, 3))
+
+    def test_a_mail_is_mended_only_once(self):
+        folders = {"Inbox": [pst_mail("to myself")], "Work": [pst_mail("to myself")]}
+        node = self.node_after_readpst(folders)
+        self.assertEqual(self.import_pst(node, folders, "--mailbox", "INBOX"), (0, 1, 0))
+        self.assertEqual(self.import_pst(node, folders, "--mailbox", "INBOX"), (0, 0, 1))
+        self.assertEqual(self.import_pst(node, folders), (0, 1, 1))
+        self.assertEqual(self.subjects(node), {"INBOX": ["to myself"], "Work": ["to myself"]})
+
+    def test_an_interrupted_mending_is_finished(self):
+        folders = {"Inbox": [pst_mail("twice"), pst_mail("twice")]}
+        node = self.node_after_readpst(folders)
+
+        def relay_until_an_expunge(listener):
+            with listener:
+                while True:
+                    with listener.accept()[0] as command, socket.socket(socket.AF_UNIX) as real:
+                        real.connect(os.path.join(node.folder, "control.sock"))
+                        while data := (ready := select.select([command, real], [], [])[0][0]).recv(1 << 16):
+                            if b"mailbox.expunge" in data:
+                                return listener.close()
+                            (real if ready is command else command).sendall(data)
+
+        listener = socket.create_server(self.path("relay.sock"), family=socket.AF_UNIX)
+        threading.Thread(target=relay_until_an_expunge, args=(listener,), daemon=True).start()
+        subprocess.run([POSTHORN, "--socket", self.path("relay.sock"), "import", "mbox", ALICE, self.path("a.pst")],
+                       capture_output=True, timeout=60, check=False)
+        self.assertEqual(len(self.mails(node)), 3)
+        self.assertEqual(self.import_pst(node, folders), (0, 1, 1))
+        self.assertEqual([b"LibPST" in text for _, _, text in self.mails(node).values()], [False, False])
+
+    def test_a_saved_message_that_is_in_its_folder_already_is_skipped(self):
+        node = self.node()
+        text = b"From: pat@example.org\nDate: Tue, 14 Nov 2023 22:13:20 +0000\nSubject: saved\n\nText\n"
+        node.run("import", "mbox", ALICE, self.write("a.mbox", b"From pat Mon Jan  5 10:00:00 2026\n" + text + b"\n"))
+        node.run("import", "mbox", ALICE, self.write("a.eml", text))
+        self.assertEqual(self.subjects(node), {"INBOX": ["saved"]})
 
     def test_equal_mails_of_different_dates_all_arrive(self):
         node = self.node()
