@@ -3473,10 +3473,10 @@ export interface Routes {
     "/accounts/{address}/footer-preview": {
       arguments: {
         address: string;
-        html?: string;
+        draft_of?: string;
         signature?: boolean;
         text?: string;
-        draft_of?: string;
+        html?: string;
       };
       result: FilledFooter;
     };
