@@ -323,7 +323,10 @@ class ComposerTest(WritingCase):
         self.assertNotIn("zoom", content_of(mail, "text/html"))
         self.assertIn('src="https://tracker.test/pixel.png?a=1&amp;b=2"', content_of(mail, "text/html"))
         self.assertEqual((shape_of(mail)[-1], content_of(mail, "image/png")), ("image/png", PNG))
-        wait_until(lambda: {"$answered", "$forwarded"} <= self.keywords_in_team("Plan"), "the marks")
+        wait_until(lambda: "$answered" in self.keywords_in_team("Plan"), "the mark")
+        # Bob has forwarded it in his own name, and has a copy of his own.
+        own = self.bob.call("Email/get", properties=["subject", "keywords"])["list"]
+        self.assertEqual([one["subject"] for one in own if "$forwarded" in one["keywords"]], ["Plan"])
 
     def keywords_in_team(self, subject: str) -> set[str]:
         emails = self.bob.call("Email/get", accountId=self.bob.account_of(TEAM), properties=["subject", "keywords"])["list"]
