@@ -43,9 +43,9 @@ def has_sound_plurals(text: str, english: str) -> bool:
     return True
 
 
-def built_in_reasons() -> Iterator[str]:
+def built_in_reasons(checkout: pathlib.Path) -> Iterator[str]:
     """The names in the manual's tables of the filter's reasons and signals."""
-    page = (WEB.parent / "docs/reference/filter.md").read_text()
+    page = (checkout / "docs/reference/filter.md").read_text()
     for table in re.findall(r"^\| (?:Reason|Signal) \| Points .*?\n\n", page, re.MULTILINE | re.DOTALL):
         for cell in re.findall(r"^\|([^|]*)", table, re.MULTILINE):
             yield from re.findall(r"`(\w+)`", cell)
@@ -87,7 +87,7 @@ class Catalogue:
             if part.parent.name == "mail":
                 yield from (f"{part.name}: no source names {key}" for key in english if key not in self.of_users)
         yield from (f"{key} has changed since it was translated: {self.english[key]}" for key in self.stale_keys())
-        for name in built_in_reasons():
+        for name in built_in_reasons(self.web.parent):
             if not {f"reason.{name}", f"reason.{name.partition('_')[0]}_"} & self.english.keys():
                 yield f"reason.{name} is missing, so the pages would call it a rule of the site"
         unrecorded = sorted(self.of_users ^ self.checksums.keys())
