@@ -71,8 +71,8 @@ posthorn_module(sieve/account DEPS posthorn_sieve posthorn_imap_proto posthorn_m
 posthorn_module(deliver SUBFOLDERS local remote signing reports
   DEPS posthorn_gateway posthorn_filter posthorn_deliver_tls_policy posthorn_deliver_quarantine posthorn_smtp_client posthorn_queue posthorn_store posthorn_routing
   posthorn_filter_sender posthorn_sieve_account posthorn_smtp_submission posthorn_lists posthorn_scheduling)
-posthorn_module(transfer COLD SUBFOLDERS pst DEPS posthorn_store posthorn_imap_proto posthorn_pop3_proto posthorn_net posthorn_oauth posthorn_vobject
-  PkgConfig::PFF ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
+posthorn_module(transfer COLD DEPS posthorn_store posthorn_imap_proto posthorn_pop3_proto posthorn_net posthorn_oauth
+  ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
 posthorn_module(record_migrations COLD DEPS posthorn_accounts posthorn_sieve_account)
 posthorn_module(migration COLD DEPS posthorn_scheduling posthorn_transfer posthorn_dav_client)
 posthorn_module(console COLD HOT_FILES people_table.cc statistics.cc DEPS posthorn_accounts posthorn_filter posthorn_history posthorn_deliver_tls_policy Boost::json OpenSSL::Crypto)

@@ -100,7 +100,6 @@ posthorn_e2e(people_list accounts/people_list_test.py MODULES console admin/acco
 posthorn_e2e(people accounts/people_test.py MODULES accounts admin/accounts admin/commands app/cli/accounts auth)
 posthorn_e2e(roles outgoing/roles_test.py MODULES mail/envelope history admin/trace smtp/submission deliver/local)
 posthorn_e2e(mail_policies outgoing/mail_policies_test.py MODULES accounts admin/accounts admin/compliance smtp/submission deliver/local)
-posthorn_e2e(previews defaults/previews_test.py MODULES admin/accounts admin/lists admin/steps)
 posthorn_e2e(leavers access/leavers_test.py MODULES accounts/lifecycle admin/accounts admin/steps node/backup)
 posthorn_e2e(lists accounts/lists_test.py MODULES lists routing admin/lists deliver/local deliver/remote deliver/signing)
 posthorn_e2e(address_uses defaults/address_uses_test.py MODULES routing admin/api admin/operations deliver/local)
@@ -160,7 +159,7 @@ posthorn_e2e(cluster_zones cluster/cluster_zones_test.py MODULES cluster/map clu
 posthorn_e2e(cluster_webmail cluster/cluster_webmail_test.py MODULES admin/api node/jmap jmap/submission)
 posthorn_e2e(cluster cluster/cluster_test.py MODULES cluster raft replog node/cluster admin/cluster store)
 posthorn_e2e(search_index cluster/search_index_test.py MODULES search mailboxes/search)
-posthorn_e2e(attachment_search cluster/attachment_search_test.py MODULES search mailboxes/search filter/decoder admin/compliance jmap/query)
+posthorn_e2e(attachment_search cluster/attachment_search_test.py MODULES search mailboxes/search filter/decoder admin/compliance)
 
 posthorn_e2e(console_access_pages console/access_pages_test.py MODULES ${console} admin/accounts)
 posthorn_e2e(console_admin_week console/admin_week_test.py MODULES ${console} admin/api admin/console)
@@ -303,13 +302,11 @@ posthorn_e2e(webmail_calendar webmail/calendar_test.py MODULES ${webmail} dav/se
 posthorn_e2e(dav_invitations dav/invitations_test.py MODULES scheduling vobject/itip deliver/local jmap/submission collections)
 posthorn_e2e(dav_agreement dav/agreement_test.py MODULES scheduling vobject/itip dav/server)
 posthorn_e2e(webmail_contacts webmail/contacts_test.py MODULES ${webmail} dav/server)
-posthorn_e2e(webmail_double_click webmail/double_click_test.py MODULES ${webmail} web/src/main.tsx)
 posthorn_e2e(webmail_invitation webmail/invitation_test.py MODULES ${webmail} dav/server scheduling)
 posthorn_e2e(webmail_language webmail/language_test.py MODULES web/src/core web/src/shell web/texts)
 posthorn_e2e(webmail_mailbox webmail/mailbox_test.py MODULES ${webmail} jmap)
 posthorn_e2e(webmail_office_week webmail/office_week_test.py MODULES ${webmail} dav/server scheduling)
 posthorn_e2e(webmail_reading webmail/reading_test.py MODULES ${webmail} jmap/webmail jmap/mime)
-posthorn_e2e(webmail_search_hits webmail/search_hits_test.py MODULES ${webmail} jmap/query)
 posthorn_e2e(webmail_server webmail/server_test.py MODULES jmap/webmail jmap/server node/jmap)
 
 posthorn_e2e(dav_account_events dav/account_events_test.py

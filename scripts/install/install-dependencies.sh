@@ -84,9 +84,7 @@ build  zlib1g-dev            imports of compressed mail: gzip
 build  libbz2-dev            imports of compressed mail: bzip2
 build  liblzma-dev           imports of compressed mail: xz
 build  liblz4-dev            imports of compressed mail: Dovecot's LZ4
-build  libpff-dev            imports of Outlook's PST files: mail
-build  libbfio-dev           lets libpff read a file from memory
-build  pst-utils             imports of Outlook's PST files: calendars and contacts; the command runs readpst
+build  pst-utils             imports of Outlook's PST files; the command runs readpst
 build  libzstd-dev           compression of stored mail, and imports: zstd
 build  libsodium-dev         encryption of backups
 build  libnghttp2-dev        HTTP/2, which rclone speaks on its standard input

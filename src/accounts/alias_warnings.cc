@@ -81,6 +81,10 @@ async::Task<bool> IsUnknownTarget(const Site* site, std::string target) {
   co_return IsNotFound(co_await site->mail->FindAccount(book->AccountOf(*parsed)));
 }
 
+bool ChoosesPosters(const MailingList& list) {
+  return list.is_for_members_only || list.moderation == MailingList::Moderation::kNonMembers;
+}
+
 // Returns nothing if the list takes posts from somebody in the domain, which shows that this has been thought of.
 std::optional<std::string> StepToAdmit(const std::string& address, const MailingList& list, std::string_view domain) {
   const auto is_in_domain = [domain](const std::string& sender) { return DomainOf(sender) == domain; };
@@ -109,10 +113,6 @@ void AddNotesOnMembers(const store::SiteTable& table, const std::string& address
 }
 
 }  // namespace
-
-bool ChoosesPosters(const MailingList& list) {
-  return list.is_for_members_only || list.moderation == MailingList::Moderation::kNonMembers;
-}
 
 base::Result<> CheckIsNoPattern(std::string_view address) {
   const std::string_view local = address.substr(0, address.rfind('@'));

@@ -11,9 +11,6 @@
 
 namespace accounts {
 
-// Whether the list treats its members and `senders` differently from other authors.
-bool ChoosesPosters(const MailingList& list);
-
 // For a new list or literal alias. Errors: kInvalid, if another server would take the address for a wildcard or a
 // regular expression.
 base::Result<> CheckIsNoPattern(std::string_view address);

@@ -37,18 +37,15 @@ base::Result<> CheckTemplate(std::string_view source) {
   return mail::CheckPlaceholders(source, PlaceholderValuesOf({}, {}));
 }
 
-mail::Footer TemplateOf(PolicyChain::Resolved text, PolicyChain::Resolved html) {
-  // Both forms must say the same, so a level that sets only one of them does not inherit the other.
-  if (html.source < text.source) html.text.clear();
-  if (text.source < html.source && !html.text.empty()) text.text.clear();
-  return {std::move(text.text), std::move(html.text)};
-}
-
 async::Task<base::Result<mail::Footer>> FindFooter(gateway::Client* mail, TemplateSettings settings, Author author) {
   if (author.address.empty() || !MayHaveMailPolicies(mail->site_table())) co_return mail::Footer();
   ASSIGN_OR_CO_RETURN(const std::optional<store::AccountId> id, co_await FindAccountOfAuthor(mail, author));
-  mail::Footer source = TemplateOf(PolicyTextOf(mail->site_table(), settings.text, author.address, id),
-                                   PolicyTextOf(mail->site_table(), settings.html, author.address, id));
+  PolicyChain::Resolved text = PolicyTextOf(mail->site_table(), settings.text, author.address, id);
+  PolicyChain::Resolved html = PolicyTextOf(mail->site_table(), settings.html, author.address, id);
+  // Both forms must say the same, so a level that sets only one of them does not inherit the other.
+  if (html.source < text.source) html.text.clear();
+  if (text.source < html.source && !html.text.empty()) text.text.clear();
+  mail::Footer source{std::move(text.text), std::move(html.text)};
   if (source.empty()) co_return source;
   co_return co_await FillTemplate(mail, std::move(source), std::move(author));
 }

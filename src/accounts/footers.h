@@ -34,9 +34,6 @@ struct Author {
 // Errors: kInvalid (it has an unknown placeholder).
 base::Result<> CheckTemplate(std::string_view source);
 
-// Returns the unfilled template from what the policies say of its two forms.
-mail::Footer TemplateOf(PolicyChain::Resolved text, PolicyChain::Resolved html);
-
 // Thread of both: any. Errors: those of the client.
 
 // The result is empty if the author has none. Paths of all mail ask MayHaveMailPolicies() first.

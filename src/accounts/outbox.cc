@@ -224,25 +224,6 @@ Task<Result<>> Outbox::CancelEntry(bool may_be_partly_queued, OutboxEntry* entry
   co_return co_await Put(entry, kAtOnce);
 }
 
-Task<Result<>> Outbox::Reschedule(std::string id, EnvelopeAddress sender, base::WallTime send_at) const {
-  return Edit(std::move(id), std::bind_front(&Outbox::RescheduleEntry, this, std::move(sender), send_at));
-}
-
-Task<Result<>> Outbox::RescheduleEntry(EnvelopeAddress sender, base::WallTime send_at, OutboxEntry* entry) const {
-  SubmittedMail& mail = entry->mail;
-  if (mail.state == MailState::kCanceled) co_return Error(Errc::kExists, "the mail has been canceled");
-  if (mail.state == MailState::kHeld) co_return Error(Errc::kExists, "the mail is held; release it first");
-  if (mail.state != MailState::kPending || !mail.entries.empty())
-    co_return Error(Errc::kExists, "the mail is being sent, or has been");
-  mail.sender = std::move(sender);
-  mail.send_at = send_at;
-  mail.is_rescheduled = true;
-  // Otherwise the allowance of many hours could be moved to one moment.
-  mail.is_counted = false;
-  mail.changed = clock_->WallNow();
-  co_return co_await Put(entry, mail.send_at - mail.changed);
-}
-
 Task<Result<>> Outbox::Release(std::string id) const {
   return Edit(std::move(id), std::bind_front(&Outbox::ReleaseEntry, this));
 }

@@ -93,7 +93,7 @@ struct SubmittedMail {
 
   // ---- How far it has come ----
   State state = State::kPending;
-  base::WallTime changed{};  // When it was created, released, rescheduled, queued or canceled.
+  base::WallTime changed{};  // When it was created, released, queued or canceled.
   std::uint64_t era = 0;     // gateway::EmailLog::Era() at its creation or release.
   bool is_counted = false;   // By the rate limit.
   // Of kHeld. Of kHandingOver: it is held unless the queue turns out to have it.
@@ -108,8 +108,7 @@ struct SubmittedMail {
   bool is_destroyed = false;  // By its client. The record stays until the blob is gone.
 
   Origin origin = Origin::kClient;
-  store::AccountId copy_to{};   // By the policy of the delegate who has caused an invitation. 0: nobody.
-  bool is_rescheduled = false;  // Its Date field was written for another time, and is replaced when it leaves.
+  store::AccountId copy_to{};  // By the policy of the delegate who has caused an invitation. 0: nobody.
 
   bool is_from_client() const { return origin == Origin::kClient; }
   bool is_waiting() const { return state == State::kPending || state == State::kHeld; }
@@ -125,7 +124,7 @@ struct SubmittedMail {
     return std::tie(v.shared_account, v.identity_id, v.email_id, v.thread_id, v.author, v.subject, v.sender,
                     v.recipients, v.size_bytes, v.is_8bit, v.is_filed_by_client, v.client_ip, v.created, v.send_at,
                     v.state, v.changed, v.era, v.is_counted, v.hold, v.refusal, v.holds, v.ticket, v.entry_count,
-                    v.entries, v.misses, v.has_blob, v.is_destroyed, v.origin, v.copy_to, v.is_rescheduled);
+                    v.entries, v.misses, v.has_blob, v.is_destroyed, v.origin, v.copy_to);
   }
 };
 
@@ -191,9 +190,6 @@ class Outbox {
   // When it succeeds, nothing more of the mail is queued. Errors: kExists (that is too late). `may_be_partly_queued`
   // lets it stop a mail to a large list that some members have got.
   async::Task<base::Result<>> Cancel(std::string id, bool may_be_partly_queued) const;
-  // Gives a pending mail another time, and the sender whose parameters name that time. Errors: kExists (the mail is
-  // held, canceled or on its way).
-  async::Task<base::Result<>> Reschedule(std::string id, EnvelopeAddress sender, base::WallTime send_at) const;
   // A held mail goes at its time, or now if that has passed. Errors: kInvalid (it is not held).
   async::Task<base::Result<>> Release(std::string id) const;
   // Errors: kDenied (it is not final).
@@ -214,7 +210,6 @@ class Outbox {
   async::Task<base::Result<>> Edit(std::string id,
                                    std::function<async::Task<base::Result<>>(OutboxEntry*)> change) const;
   async::Task<base::Result<>> CancelEntry(bool may_be_partly_queued, OutboxEntry* entry) const;
-  async::Task<base::Result<>> RescheduleEntry(EnvelopeAddress sender, base::WallTime send_at, OutboxEntry* entry) const;
   async::Task<base::Result<>> ReleaseEntry(OutboxEntry* entry) const;
   async::Task<base::Result<>> DestroyEntry(OutboxEntry* entry) const;
   async::Task<base::Result<>> HoldEntry(HoldReason reason, OutboxEntry* entry) const;

@@ -1,7 +1,6 @@
 #include "admin/commands.h"
 
 #include "accounts/legal_hold.h"
-#include "admin/console/filing_rules.h"
 #include "admin/operations/node.h"
 #include "admin/queue/scheduled_commands.h"
 
@@ -44,8 +43,7 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
                             .log = parts.log,
                             .volume_id = parts.volume_id,
                             .uidl_format = parts.uidl_format,
-                            .message_bytes_max = parts.message_bytes_max,
-                            .edit_rules = MakeRuleEditor(parts.forwarding)}),
+                            .message_bytes_max = parts.message_bytes_max}),
       queue_changes_(std::move(executor), parts.mail->queues(), parts.clock, parts.before_release,
                      std::bind_front(accounts::CheckRecipientsNotHeld, parts.site)),
       status_({.queues = parts.mail->queues(),

@@ -9,7 +9,6 @@
 #include "gateway/mail_access.h"
 #include "gateway/sharing.h"
 #include "mail/shared_names.h"
-#include "mailboxes/folder_references.h"
 #include "store/names.h"
 
 namespace mailboxes {
@@ -46,10 +45,7 @@ async::Task<base::Result<EnsuredFolder>> EnsureFolder(gateway::Client* client, s
   const base::Result<> made = co_await own.CreateRestricted(personal, options.use);
   if (!made && made.error().code() != base::Errc::kExists)
     co_return base::Error(made.error()).In("create the folder " + personal);
-  if (options.subscribes) {
-    co_await FollowCreation(own, personal);
-    CO_RETURN_IF_ERROR(co_await client->Subscribe(account, personal, true));
-  }
+  if (options.subscribes) CO_RETURN_IF_ERROR(co_await client->Subscribe(account, personal, true));
   ASSIGN_OR_CO_RETURN(store::Mailbox mailbox, co_await client->FindMailbox(account, personal));
   ASSIGN_OR_CO_RETURN(const auto parents, co_await FindParentFolders(client, account, personal));
   std::vector<store::MailboxId> created;

@@ -13,7 +13,7 @@ namespace mailboxes {
 
 struct EnsureOptions {
   store::SpecialUse use = store::SpecialUse::kNone;
-  bool subscribes = true;  // The owner and a team's members, because many clients show only such folders.
+  bool subscribes = true;  // To a new folder, because many mail clients show only those.
 };
 
 struct EnsuredFolder {

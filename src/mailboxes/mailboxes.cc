@@ -9,7 +9,6 @@
 #include "gateway/account_records.h"
 #include "gateway/sharing.h"
 #include "mail/shared_names.h"
-#include "mailboxes/folder_references.h"
 #include "mailboxes/reach.h"
 #include "store/names.h"
 
@@ -131,25 +130,17 @@ Task<Result<Mailboxes::Location>> Mailboxes::LocateNew(std::string name) {
 
 Task<Result<>> Mailboxes::Create(std::string name, store::SpecialUse use) {
   ASSIGN_OR_CO_RETURN(const Location location, co_await LocateNew(std::move(name)));
-  CO_RETURN_IF_ERROR(co_await CreateWithUse(&location, use));
-  co_await FollowCreation(location.account, location.name);
-  co_return Result<>();
-}
-
-Task<Result<>> Mailboxes::CreateWithUse(const Location* location, store::SpecialUse use) {
-  if (use == store::SpecialUse::kNone) co_return co_await location->account.Create(location->name);
-  if (!location->account.is_owner())
+  if (use == store::SpecialUse::kNone) co_return co_await location.account.Create(location.name);
+  if (!location.account.is_owner())
     co_return Error(Errc::kUnsupported, "only its owner can give a mailbox a special use");
-  const Result<> made = co_await client_.CreateSpecialMailbox(actor_.account, location->name, use);
+  const Result<> made = co_await client_.CreateSpecialMailbox(actor_.account, location.name, use);
   if (!made && made.error().code() == Errc::kDenied) co_return Error(Errc::kUnsupported, made.error().message());
   co_return made;
 }
 
 Task<Result<>> Mailboxes::CreateRestricted(std::string name) {
   ASSIGN_OR_CO_RETURN(const Location location, co_await LocateNew(std::move(name)));
-  CO_RETURN_IF_ERROR(co_await location.account.CreateRestricted(location.name, store::SpecialUse::kNone));
-  co_await FollowCreation(location.account, location.name);
-  co_return Result<>();
+  co_return co_await location.account.CreateRestricted(location.name, store::SpecialUse::kNone);
 }
 
 Task<Result<store::MailboxId>> Mailboxes::Delete(std::string name) {
@@ -168,7 +159,6 @@ Task<Result<store::MailboxId>> Mailboxes::DeleteOnce(std::string name) {
   const Folder& folder = found->folder;
   CO_RETURN_IF_ERROR(co_await folder.account().Delete(folder.name_));
   co_await DropMetadata(folder.account(), found->listing.mailbox.uid_validity);
-  co_await FollowDeletion(folder.account(), folder.name_);
   co_return folder.id();
 }
 
@@ -177,25 +167,11 @@ Task<Result<>> Mailboxes::Rename(std::string from, std::string to) {
   ASSIGN_OR_CO_RETURN(const Location source, co_await Locate(std::move(from)));
   if (source.account.id() != target.account.id())
     co_return Error(Errc::kInvalid, "a mailbox cannot be renamed into another account; move its messages instead");
-  CO_RETURN_IF_ERROR(co_await source.account.Rename(source.name, target.name));
-  co_await FollowRename(source.account, &services_->edit_rules, source.name, target.name);
-  co_return Result<>();
+  co_return co_await source.account.Rename(source.name, target.name);
 }
 
 Task<Result<>> Mailboxes::Subscribe(std::string name, bool is_subscribed) {
   return client_.Subscribe(actor_.account, std::move(name), is_subscribed);
-}
-
-Task<Result<std::vector<std::string>>> Mailboxes::ListRulesThatRecreate(std::string name) {
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await client_.FindAccount(actor_.account));
-  ASSIGN_OR_CO_RETURN(const auto rules, co_await ListRulesInto(&services_->edit_rules, account, std::move(name)));
-  std::vector<std::string> names;
-  for (const FilingRule& rule : rules) {
-    const Result<FoundFolder> found = co_await Find(rule.folder, store::MailboxDetail::kName);
-    if (!found && found.error().code() != Errc::kNotFound) co_return Error(found.error());
-    if (!found) names.push_back(rule.name);
-  }
-  co_return names;
 }
 
 // ---- The user's own account ----

@@ -73,9 +73,6 @@ class Mailboxes {
   async::Task<base::Result<store::MailboxId>> Delete(std::string name);
   async::Task<base::Result<>> Rename(std::string from, std::string to);
   async::Task<base::Result<>> Subscribe(std::string name, bool is_subscribed);
-  // After `name` was deleted or renamed: the names of the user's rules that will create it, or a folder below it,
-  // again.
-  async::Task<base::Result<std::vector<std::string>>> ListRulesThatRecreate(std::string name);
 
   // ---- The user's own account ----
   async::Task<base::Result<Quota>> ReadQuota();
@@ -94,7 +91,6 @@ class Mailboxes {
   friend class Snoozes;
   friend class Uploads;
   friend gateway::AccountAccess Reach(Mailboxes* user, store::AccountId account);
-  friend const RuleEditor* RuleEditorOf(const Mailboxes* user);
 
   // What a name stands for. The folder need not exist.
   struct Location {
@@ -105,7 +101,6 @@ class Mailboxes {
   };
   async::Task<base::Result<Location>> Locate(std::string name);
   async::Task<base::Result<Location>> LocateNew(std::string name);
-  async::Task<base::Result<>> CreateWithUse(const Location* location, store::SpecialUse use);
   FoundFolder Describe(const Location& location, store::SharedMailbox found);
 
   // For a request whose next call changes the folder. A follower takes the folder from its replica, and the leader

@@ -12,10 +12,6 @@ gateway::AccountAccess Reach(Mailboxes* user, store::AccountId account) {
   return {&user->client_, account, account == actor.account ? std::string() : actor.address};
 }
 
-const RuleEditor* RuleEditorOf(const Mailboxes* user) {
-  return &user->services_->edit_rules;
-}
-
 async::Task<void> DropMetadata(gateway::AccountAccess account, std::uint32_t uid_validity) {
   base::Ignore(co_await gateway::UpdateRecord<MailboxMetadata>(
       account.client(), account.id(), std::to_string(uid_validity), [](std::optional<MailboxMetadata>& record) {

@@ -11,8 +11,6 @@ namespace mailboxes {
 
 // The account as the user reaches it, who owns it or may have been granted rights. The result borrows the user.
 gateway::AccountAccess Reach(Mailboxes* user, store::AccountId account);
-// The result lives as long as the services of the user.
-const RuleEditor* RuleEditorOf(const Mailboxes* user);
 
 // Of a folder that has been deleted. If this fails, the metadata only takes space: no folder gets that UIDVALIDITY
 // again.

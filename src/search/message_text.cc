@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "filter/decoder/documents/document_format.h"
+#include "filter/decoder/documents/document_decoder.h"
 #include "mail/address/address_list.h"
 #include "mail/ascii.h"
 #include "mail/digest.h"
@@ -57,15 +57,14 @@ bool IsSignatureOrStatus(std::string_view type) {
   return std::ranges::find(kTypes, type) != kTypes.end();
 }
 
-// Whether the part is a text or a file, and neither a container of other parts nor written about the message.
-bool IsContent(const mail::MimePart& part) {
-  return part.children.empty() && part.body.size > 0 && !mail::IsUnpackedWrapper(part) &&
-         !IsSignatureOrStatus(part.type + '/' + part.subtype);
-}
-
-std::string DecodeFileBytes(std::string_view body, mail::MimePart part) {
-  part.body = {.size = body.size()};
-  return mail::DecodePartBytes(body, part);
+void AppendOpaqueFiles(const mail::MimePart& part, std::vector<std::string>* names) {
+  for (const mail::MimePart& child : part.children) AppendOpaqueFiles(child, names);
+  if (!part.children.empty() || part.body.size == 0 || mail::HasSearchText(part) || mail::IsUnpackedWrapper(part))
+    return;
+  const std::string type = part.type + '/' + part.subtype;
+  const std::string name = mail::DecodeFileName(part);
+  if (!IsSignatureOrStatus(type) && !filter::decoder::MayBeDocument(type, name))
+    names->push_back(name.empty() ? type : name);
 }
 
 // Of a message and of what its wrappers hold. Borrows the message.
@@ -98,32 +97,16 @@ class PartTexts {
 
   void AppendDocuments(const mail::MimePart& part, std::vector<AttachedDocument>* files) const {
     for (const mail::MimePart& child : part.children) AppendDocuments(child, files);
-    if (files->size() > kMessageDocumentsMax || !IsContent(part) || !IsDocument(part)) return;
+    if (!part.children.empty() || part.body.size == 0 || files->size() > kMessageDocumentsMax) return;
+    std::string name = mail::DecodeFileName(part);
+    if (!filter::decoder::MayBeDocument(part.type + '/' + part.subtype, name)) return;
     const std::string_view body = files->size() < kMessageDocumentsMax ? unpacked_.BytesOf(part.body, message_) : "";
-    files->push_back({.digest = {}, .bytes = DecodeFileBytes(body, part), .name = mail::DecodeFileName(part)});
-  }
-
-  void AppendOpaqueFiles(const mail::MimePart& part, std::vector<std::string>* names) const {
-    for (const mail::MimePart& child : part.children) AppendOpaqueFiles(child, names);
-    if (!IsContent(part) || mail::HasSearchText(part) || IsDocument(part)) return;
-    const std::string name = mail::DecodeFileName(part);
-    names->push_back(name.empty() ? part.type + '/' + part.subtype : name);
+    mail::MimePart alone = part;
+    alone.body = {.size = body.size()};
+    files->push_back({.digest = {}, .bytes = mail::DecodePartBytes(body, alone), .name = std::move(name)});
   }
 
  private:
-  // Whether a decoder can find text in the part that the search of the message itself does not find.
-  bool IsDocument(const mail::MimePart& part) const {
-    using filter::decoder::DocumentFormat;
-    const bool is_labelled_text = mail::HasSearchText(part);
-    if (is_labelled_text && mail::DecodeFileName(part).empty()) return false;
-    // Quoted-printable takes a little more than three characters for a byte.
-    const std::string_view beginning =
-        unpacked_.BytesOf(part.body, message_).substr(0, 4 * filter::decoder::kDocumentBeginningBytes);
-    const DocumentFormat format = filter::decoder::FormatOfDocument(DecodeFileBytes(beginning, part));
-    if (format == DocumentFormat::kText || format == DocumentFormat::kMarkup) return !is_labelled_text;
-    return format != DocumentFormat::kOther;
-  }
-
   std::string_view message_;
   mail::UnpackedMessage unpacked_;
 };
@@ -183,7 +166,7 @@ std::vector<AttachedDocument> DocumentsOf(std::optional<std::string_view> messag
 std::vector<std::string> OpaqueFilesOf(std::string_view message) {
   const PartTexts texts(message, ScanAsSearchDoes(message));
   std::vector<std::string> names;
-  texts.AppendOpaqueFiles(texts.root(), &names);
+  AppendOpaqueFiles(texts.root(), &names);
   return names;
 }
 

@@ -38,10 +38,10 @@ struct AttachedDocument {
   std::string name{};  // As its sender gave it. May be empty.
 };
 inline constexpr std::size_t kMessageDocumentsMax = 100;
-// The parts whose bytes a decoder can read, also in wrappers and enclosed messages. One empty document stands for
+// The parts that may be PDF or office files, also in wrappers and enclosed messages. One empty document stands for
 // those beyond the limit, and for those of a message that could not be read. Pure.
 std::vector<AttachedDocument> DocumentsOf(std::optional<std::string_view> message);
-// Returns the names of the parts that are neither text nor documents, such as images and sounds, and the media type
+// Returns the names of the parts that are neither text nor documents, such as images and ZIP files, and the media type
 // of each that has no name. Detached signatures and the status parts of reports are left out. Pure.
 std::vector<std::string> OpaqueFilesOf(std::string_view message);
 

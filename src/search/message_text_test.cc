@@ -17,31 +17,20 @@ TEST(MessageText, HasWhatWrappersHold) {
   }
 }
 
-TEST(AttachedFiles, AreDocumentsOrOpaqueByTheirBytes) {
-  const std::vector<std::pair<const char*, const char*>> parts = {
-      {"text/plain", "%PDF- begins such files."},
-      {"text/plain; name=notes.txt", "text"},
-      {"text/plain; name=offer.pdf", "%PDF-1.4"},
-      {"application/vnd.ms-excel; name=orders.csv", "heron;4"},
-      {"image/png; name=books.zip", "PK\3\4"},
-      {"application/pdf; name=photo.pdf", "\xff\xd8\xff\1"},
-      {"image/png", "\1"},
-      {"application/pkcs7-signature; name=smime.p7s", "\1"},
-      {"message/delivery-status", "Status: 5.1.1"},
-      {"message/rfc822\r\n\r\nContent-Type: audio/mpeg; name=call.mp3", "\1"}};
+TEST(OpaqueFiles, AreThePartsThatNoSearchReads) {
   std::string message = "Content-Type: multipart/mixed; boundary=b\r\n\r\n";
-  for (const auto& [type, bytes] : parts)
-    message.append("--b\r\nContent-Type: ").append(type).append("\r\n\r\n").append(bytes).append("\r\n");
-  message += "--b--\r\n";
-  std::vector<std::string> documents;
-  for (const AttachedDocument& document : DocumentsOf(message)) documents.push_back(document.name);
-  EXPECT_EQ(documents, (std::vector<std::string>{"offer.pdf", "orders.csv", "books.zip"}));
-  EXPECT_EQ(OpaqueFilesOf(message), (std::vector<std::string>{"photo.pdf", "image/png", "call.mp3"}));
+  for (const char* type :
+       {"text/plain; name=notes.txt", "application/pdf; name=offer.pdf", "application/zip; name=books.zip", "image/png",
+        "application/pkcs7-signature; name=smime.p7s", "message/delivery-status",
+        "message/rfc822\r\n\r\nContent-Type: audio/mpeg; name=call.mp3"}) {
+    message.append("--b\r\nContent-Type: ").append(type).append("\r\n\r\nbytes\r\n");
+  }
+  EXPECT_EQ(OpaqueFilesOf(message + "--b--\r\n"), (std::vector<std::string>{"books.zip", "image/png", "call.mp3"}));
 }
 
 TEST(OpaqueFiles, AreFoundInWrappersWhichAreNoneThemselves) {
   namespace wrapping = mail::wrapping;
-  const std::string message = wrapping::SignedPart(wrapping::WinmailPart(wrapping::File("scan.tiff", "\1")));
+  const std::string message = wrapping::SignedPart(wrapping::WinmailPart(wrapping::File("scan.tiff", "x")));
   EXPECT_EQ(OpaqueFilesOf(message), std::vector<std::string>{"scan.tiff"});
 }
 

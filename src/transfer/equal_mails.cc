@@ -55,13 +55,14 @@ Result<EqualMails> EqualMails::List(StoredAccount* account, store::MailboxId mai
   }
 }
 
-Result<bool> EqualMails::Take(std::string_view bytes, const SourceMail& mail) {
+Result<bool> EqualMails::Take(std::string_view bytes, std::int64_t date_us) {
   if (empty()) return false;
   const std::string text = ComparableText(bytes);
   const Sha256 wanted = WholeDigestOf(text);
-  for (const std::optional<std::int64_t> second : {std::optional(WholeSecondsOf(mail.date_us)), {}}) {
-    if (!second && !mail.is_date_guessed) break;
-    if (TakeRead(wanted, second)) return true;
+  while (const auto known = read_.extract(wanted)) {
+    if (TakeIfFree(known.mapped())) return true;
+  }
+  for (const std::optional<std::int64_t> second : {std::optional(WholeSecondsOf(date_us)), {}}) {
     for (const std::uint64_t size_bytes : {text.size() + kLastLineEnd.size(), text.size()}) {
       ASSIGN_OR_RETURN(const bool is_found, TakeUnread(wanted, size_bytes, second));
       if (is_found) return true;
@@ -81,25 +82,16 @@ bool EqualMails::TakeLikely(std::uint64_t size_bytes, std::int64_t date_us) {
   return false;
 }
 
-bool EqualMails::TakeRead(const Sha256& wanted, std::optional<std::int64_t> second) {
-  auto at = read_.lower_bound({wanted, second.value_or(INT64_MIN)});
-  while (at != read_.end() && at->first == std::pair(wanted, second.value_or(at->first.second))) {
-    if (TakeIfFree(read_.extract(at++).mapped())) return true;
-  }
-  return false;
-}
-
 Result<bool> EqualMails::TakeUnread(const Sha256& wanted, std::uint64_t size_bytes,
                                     std::optional<std::int64_t> second) {
   auto at = unread_.lower_bound({size_bytes, second.value_or(INT64_MIN)});
   while (at != unread_.end() && at->size_bytes == size_bytes && at->second == second.value_or(at->second)) {
     const Place place = at->place;
-    const std::int64_t second_here = at->second;
     at = unread_.erase(at);
     if (taken_->Contains(place.uid)) continue;
     ASSIGN_OR_RETURN(const std::optional<Sha256> digest, ReadDigest(place.uid));
     if (digest == wanted) return TakeIfFree(place);
-    if (digest) read_.emplace(std::pair(*digest, second_here), place);
+    if (digest) read_.emplace(*digest, place);
   }
   return false;
 }

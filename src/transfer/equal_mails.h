@@ -10,10 +10,8 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include "base/result.h"
-#include "transfer/mail_source.h"
 #include "transfer/stored_account.h"
 #include "transfer/uid_set.h"
 
@@ -25,9 +23,8 @@ std::string ComparableText(std::string_view bytes);
 // Some sources keep no more of a date: IMAP, mbox files, and file systems that a backup was on.
 std::int64_t WholeSecondsOf(std::int64_t date_us);
 
-// Equal mails have the same text and the same date: an alarm may send the same bytes every day. Each mail here stands
-// for at most one of the source, so two equal ones there stay two. It is read only if its size and date fit, and only
-// once.
+// Each mail here stands for at most one of the source, so two equal ones there stay two. It is read only if its size
+// fits, and only once.
 //
 // Thread: one; calls block. Borrows the account, and `taken`: the UIDs that stand for a mail already, to which it and
 // others add. Memory: about 80 bytes for each other mail. Errors: those of the account.
@@ -37,9 +34,8 @@ class EqualMails {
   static base::Result<EqualMails> List(StoredAccount* account, store::MailboxId mailbox, UidSet* taken);
 
   bool empty() const { return unread_.empty() && read_.empty(); }
-  // Takes a mail with this content and the date of `mail`, if there is one. A guessed date only says where to look
-  // first.
-  base::Result<bool> Take(std::string_view bytes, const SourceMail& mail);
+  // Takes a mail with this content, if there is one. The date only says where to look first.
+  base::Result<bool> Take(std::string_view bytes, std::int64_t date_us);
   // An estimate that reads nothing: it takes a mail of this size and date.
   bool TakeLikely(std::uint64_t size_bytes, std::int64_t date_us);
 
@@ -60,9 +56,7 @@ class EqualMails {
   EqualMails(StoredAccount* account, store::MailboxId mailbox, UidSet* taken)
       : account_(account), mailbox_(mailbox), taken_(taken) {}
 
-  // Without a second, here and below, a mail of any date is taken.
-  bool TakeRead(const Sha256& wanted, std::optional<std::int64_t> second);
-  // Reads the mails of that size and second until one has the digest.
+  // Reads the mails of that size, and of that second if one is given, until one has the digest.
   base::Result<bool> TakeUnread(const Sha256& wanted, std::uint64_t size_bytes, std::optional<std::int64_t> second);
   base::Result<std::optional<Sha256>> ReadDigest(std::uint32_t uid);
   bool TakeIfFree(Place place);
@@ -71,7 +65,7 @@ class EqualMails {
   store::MailboxId mailbox_;
   UidSet* taken_;
   std::set<Unread> unread_;
-  std::multimap<std::pair<Sha256, std::int64_t>, Place> read_;  // By digest and second.
+  std::multimap<Sha256, Place> read_;
 };
 
 }  // namespace transfer

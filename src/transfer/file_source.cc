@@ -16,7 +16,6 @@
 #include "transfer/readpst_output.h"
 #include "transfer/saved_files.h"
 #include "transfer/special_folders.h"
-#include "transfer/text_pieces.h"
 
 namespace transfer {
 
@@ -53,7 +52,7 @@ Result<FileSource> FileSource::Open(FileSourceOptions options) {
   FileSource source(std::move(options));
   source.is_file_ = !std::filesystem::is_directory(source.options_.mbox.path, failed);
   Result<> found = source.is_file_ ? source.FindFile() : source.FindFiles();
-  if (!found) return std::move(found).error().In(given);
+  if (!found) return std::move(found).error().In(source.options_.pst.empty() ? given : source.options_.pst);
   return source;
 }
 
@@ -69,11 +68,13 @@ Result<> FileSource::FindFile() {
 }
 
 Result<> FileSource::FindFiles() {
-  ASSIGN_OR_RETURN(FileTree tree, FindMailFiles({.path = options_.mbox.path, .files_max = options_.mbox.mails_max}));
+  ASSIGN_OR_RETURN(FileTree tree, FindMailFiles({.path = options_.mbox.path,
+                                                 .is_unpacked_pst = !options_.pst.empty(),
+                                                 .files_max = options_.mbox.mails_max}));
   if (tree.files.empty()) {
     const std::vector<std::string>& others = tree.faults.empty() ? tree.notes : tree.faults;
-    return Error(Errc::kInvalid, fmt::format("it has no mbox file in it, and no .eml file{}",
-                                             others.empty() ? "" : "; " + others.front()));
+    const std::string_view what = options_.pst.empty() ? "mbox file in it, and no .eml file" : "mail in it";
+    return Error(Errc::kInvalid, fmt::format("it has no {}{}", what, others.empty() ? "" : "; " + others.front()));
   }
   for (std::string& fault : tree.faults) AddFault(std::move(fault));
   for (std::string& note : tree.notes) AddNote(std::move(note));
@@ -177,22 +178,16 @@ Result<> FileSource::AddMessage(const FoundFile& file) {
   const ListedMessage listed = found != listing_.end() ? found->second : ListedMessage{.levels = file.levels};
   if (!listed.is_wanted) return {};
   SourceMail mail;
-  mail.place = file.path;
+  mail.place = options_.pst.empty() ? file.path : options_.pst + file.path.substr(options_.mbox.path.size());
   Result<SavedMessage> message = ReadSavedMessage(file.path, options_.mbox.mail_bytes_max);
   if (!message) return std::move(message).error().In(mail.place);
   mail.flags = found != listing_.end() ? listed.flags : message->flags;
   const std::optional<std::int64_t> date_us = listed.date_us ? listed.date_us : DeliveryDateOf(message->bytes);
   mail.date_us = date_us ? *date_us : ModificationTimeOf(file.path);
-  mail.is_date_guessed = !listed.date_us;
   mail.size_bytes = message->bytes.size();
-  // Neither the file's name nor its time counts: a copy of it, or another run of readpst, changes both.
+  // Neither name nor date counts: a copy of the file, or another run of readpst, changes both.
   mail.origin = mail::DigestOf("message " + WithoutReadpstNumbers(message->bytes));
-  Folder* const folder = FolderAt(listed.levels);
-  if (listed.date_us) {
-    mail.former_origin = folder->Number(mail.origin);
-    mail.origin = mail::DigestOf(fmt::format("{} of {}", HexOf(mail.origin), *listed.date_us));
-  }
-  AddMail(std::move(mail), false, folder);
+  AddMail(std::move(mail), false, FolderAt(listed.levels));
   return {};
 }
 
@@ -203,16 +198,11 @@ FileSource::Folder* FileSource::FolderAt(FolderLevels levels) {
   return &folders_[found->second];
 }
 
-Origin FileSource::Folder::Number(Origin origin) {
-  while (const std::uint64_t number = origins[origin]++) origin = RepeatedOrigin(origin, number);
-  return origin;
-}
-
 // Takeout writes a mail into the file of each of its labels, and a second run of readpst writes all files again. Equal
 // mails of one file have different origins by now.
 void FileSource::AddMail(SourceMail mail, bool may_be_copy, Folder* folder) {
   if (may_be_copy && folder->origins.contains(mail.origin)) return;
-  mail.origin = folder->Number(mail.origin);
+  while (const std::uint64_t number = folder->origins[mail.origin]++) mail.origin = RepeatedOrigin(mail.origin, number);
   mail.uid = 0;
   mail.uidl.clear();
   folder->mails.push_back(std::move(mail));
@@ -250,7 +240,9 @@ Result<std::vector<SourceMail>> FileSource::Mails(const SourceFolder& folder) {
 Result<std::string> FileSource::Read(const SourceFolder& folder, const SourceMail& mail, std::uint64_t bytes_max) {
   // In an mbox a From line stands before it.
   if (mail.offset == 0) {
-    ASSIGN_OR_RETURN(SavedMessage message, ReadSavedMessage(mail.place, options_.mbox.mail_bytes_max));
+    const std::string path =
+        options_.pst.empty() ? mail.place : options_.mbox.path + mail.place.substr(options_.pst.size());
+    ASSIGN_OR_RETURN(SavedMessage message, ReadSavedMessage(path, options_.mbox.mail_bytes_max));
     return std::move(message.bytes);
   }
   if (const std::string_view path = MboxSource::PathOf(mail); open_path_ != path) {

@@ -26,6 +26,7 @@ struct ListedMessage {
 struct FileSourceOptions {
   // `path` is the file or the folder, and the rest holds for each file. `mailbox` counts if is_one_mailbox().
   MboxSourceOptions mbox;
+  std::string pst{};  // The PST file that readpst has unpacked into the folder, if any. Sentences name that.
 };
 
 // An mbox is a mailbox, unless it has the labels of Google Takeout. Saved messages go into the mailbox of their folder.
@@ -54,9 +55,6 @@ class FileSource final : public MailSource {
     std::vector<SourceMail> mails{};
     std::map<Origin, std::uint64_t> origins{};  // How often each has come. Only within Folders().
     bool keeps_order = false;                   // Otherwise its mails are sorted by date.
-
-    // Returns another origin each time that it is given the same.
-    Origin Number(Origin origin);
   };
   explicit FileSource(FileSourceOptions options) : options_(std::move(options)) {}
   base::Result<> FindFile();

@@ -209,20 +209,6 @@ TEST_F(FileSourceTest, ReadsEachLayoutOfReadpst) {
   }
 }
 
-TEST_F(FileSourceTest, TellsEqualMessagesApartByTheDatesThatAnExportGivesThem) {
-  Write("a.eml", Message("1"));
-  const auto described = [this](std::optional<std::int64_t> date_us) {
-    auto source = FileSource::Open({.mbox = {.path = path_.string()}});
-    source->Follow({{source->MessageFiles().at(0), {.date_us = date_us}}});
-    return source->Mails(source->Folders()->at(0))->at(0);
-  };
-  EXPECT_TRUE(described(std::nullopt).is_date_guessed);
-  EXPECT_FALSE(described(1'000'000).is_date_guessed);
-  EXPECT_NE(described(1'000'000).origin, described(2'000'000).origin);
-  EXPECT_EQ(described(1'000'000).former_origin, described(std::nullopt).origin)
-      << "as released versions have stored it";
-}
-
 TEST_F(FileSourceTest, KeepsNamesThatOnlyLookLikeThoseOfReadpst) {
   Write("a/Work/mbox", Mail("1"));
   EXPECT_EQ(Subjects("/a"), (Found{{"Work/mbox", "1"}}));

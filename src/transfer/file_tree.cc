@@ -92,7 +92,7 @@ Result<FileTree> FileWalk::Run() {
   for (FoundFile& file : tree_.files) {
     if (file.is_from_readpst) of_outlook.push_back(&file.levels);
   }
-  NameOutlookFolders(of_outlook, false);
+  NameOutlookFolders(of_outlook, options_.is_unpacked_pst);
   return std::move(tree_);
 }
 
@@ -107,7 +107,7 @@ Result<> FileWalk::Visit(const std::string& directory, const FolderLevels& level
     struct stat status{};
     if (::lstat(entry.path().c_str(), &status) != 0) {
       Fault(entry, base::ErrnoError("look at it", errno).message());
-    } else if (name.starts_with('.') && !IsKMailDirectory(name)) {
+    } else if (name.starts_with('.') && !IsKMailDirectory(name) && !options_.is_unpacked_pst) {
       Note(entry, "hidden");
     } else if (S_ISDIR(status.st_mode)) {
       RETURN_IF_ERROR(AddDirectory(entry));
@@ -122,6 +122,10 @@ Result<> FileWalk::Visit(const std::string& directory, const FolderLevels& level
 
 Result<> FileWalk::AddDirectory(const Entry& entry) {
   FolderLevels levels = entry.levels;
+  if (options_.is_unpacked_pst) {
+    levels.push_back(entry.name);
+    return Visit(entry.path(), levels);
+  }
   // Read as loose messages, its mail would lose flags and UIDs.
   const bool is_of_maildir = (entry.name == "cur" || entry.name == "new") && IsOnDisk(entry.directory + "/cur") &&
                              IsOnDisk(entry.directory + "/new") && IsOnDisk(entry.directory + "/tmp");
@@ -156,7 +160,7 @@ Result<> FileWalk::AddFile(const Entry& entry) {
   if (kind.kind == FileKind::kMbox || (beginning->empty() && IsOnDisk(path + ".msf"))) {
     AddMbox(entry, IsFromReadpst(*beginning));
   } else if (kind.kind == FileKind::kMessage) {
-    const bool is_from_readpst = IsAllDigits(stem) && IsFromReadpst(*beginning);
+    const bool is_from_readpst = options_.is_unpacked_pst || (IsAllDigits(stem) && IsFromReadpst(*beginning));
     if (is_from_readpst && stem == entry.name) numbered_by_readpst_.insert(path);
     tree_.files.push_back({.path = path, .levels = entry.levels, .is_from_readpst = is_from_readpst});
   } else if (kind.kind == FileKind::kOther) {

@@ -26,6 +26,7 @@ struct FileTree {
 
 struct FileTreeOptions {
   std::string path;
+  bool is_unpacked_pst = false;  // Nothing in it is hidden, and its one folder is the store.
   std::uint64_t files_max = 20'000'000;
 };
 

@@ -170,7 +170,7 @@ Result<> FolderCopy::ReadInto(const MailPage& page, const SourceMail* mail, Mail
     LeaveBehind(*mail, bytes.error());
     return {};
   }
-  ASSIGN_OR_RETURN(const bool is_here, equal_ ? equal_->Take(*bytes, *mail) : Result<bool>(false));
+  ASSIGN_OR_RETURN(const bool is_here, equal_ ? equal_->Take(*bytes, mail->date_us) : Result<bool>(false));
   if (is_here) {
     Recognise(*mail);
     return {};

@@ -147,7 +147,6 @@ class FolderAndMailbox final : public MailSource, public CopyTarget, public Stor
       SourceMail& mail = page.mails.emplace_back();
       mail.uid = at->first;
       mail.size_bytes = at->second.size();
-      mail.is_date_guessed = guesses_dates;
       mail.origin = {static_cast<std::uint8_t>(mail.uid), uid_validity};
       page.next_uid = mail.uid + 1;
     }
@@ -207,7 +206,6 @@ class FolderAndMailbox final : public MailSource, public CopyTarget, public Stor
   std::map<std::uint32_t, std::string> here;
   std::uint8_t uid_validity = 1;
   std::int64_t date_here_us = 0;
-  bool guesses_dates = false;
   std::uint32_t unreadable_there = 0;
   std::uint32_t damaged_here = 0;
   int downloads = 0;
@@ -232,6 +230,7 @@ TEST(FolderCopy, LeavesEachContentAsOftenAsOneSideHadItWhereverItIsInterrupted) 
     SCOPED_TRACE(seed);
     base::Random random(seed);
     FolderAndMailbox both;
+    both.date_here_us = static_cast<std::int64_t>(random.Below(2)) * 5'000'000;
     const auto any_text = [&random] { return "Text " + std::to_string(random.Below(15)); };
     for (std::uint64_t i = random.Below(30); i > 0; --i) both.Deliver(any_text());
     const std::multiset<std::string> before = both.TextsHere();
@@ -270,26 +269,6 @@ TEST(FolderCopy, IgnoresNothingButLineEnds) {
     both.CopyAll();
     EXPECT_EQ(both.here.size(), is_equal ? 1u : 2u) << other;
   }
-}
-
-TEST(FolderCopy, TellsEqualMailsApartByTheSecondOfTheirDates) {
-  for (const auto& [date_here_us, mails] : {std::pair(999'999, 1u), std::pair(1'000'000, 2u)}) {
-    FolderAndMailbox both;
-    both.date_here_us = date_here_us;
-    both.Deliver(both.there[1] = "Power lost");
-    both.CopyAll();
-    EXPECT_EQ(both.here.size(), mails);
-  }
-}
-
-TEST(FolderCopy, LetsAGuessedDateMatchAnyDate) {
-  FolderAndMailbox both;
-  both.guesses_dates = true;
-  both.date_here_us = 5'000'000;
-  both.there = {{1, "b"}, {2, "a"}, {3, "a"}};
-  for (const char* text : {"a", "b"}) both.Deliver(text);
-  both.CopyAll();
-  EXPECT_EQ(both.TextsHere(), (std::multiset<std::string>{"a", "a", "b"}));
 }
 
 TEST(FolderCopy, ReadsEachMailOnceAndKeepsASmallRecord) {

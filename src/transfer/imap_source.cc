@@ -282,7 +282,6 @@ SourceMail ImapSource::MailOf(const SourceFolder& folder, ImapFetched fetched) c
   mail.uid = fetched.uid;
   mail.flags = std::move(fetched.flags);
   mail.date_us = fetched.date_us.value_or(0);
-  mail.is_date_guessed = !fetched.date_us;
   mail.size_bytes = fetched.size_bytes;
   mail.place = fmt::format("{}, UID {}", folder.place, mail.uid);
   if (folder.mailbox == "INBOX") mail.uidl = options_.uidl_format.Format(uid_validity, mail.uid);

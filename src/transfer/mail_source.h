@@ -47,9 +47,6 @@ struct SourceMail {
   std::string place;         // Of the mail, for the source and for people.
   std::uint64_t offset = 0;  // Within it; the source's own.
   bool is_labelled = false;  // It has the same origin in each folder that shows it, as at Gmail.
-  // The source has no date of its own for the mail, so `date_us` comes from the header or from elsewhere.
-  bool is_date_guessed = false;
-  bool is_incomplete = false;  // The source is damaged, and Read() returns the mail without some of its parts.
 };
 
 // Consecutive mails of a folder.

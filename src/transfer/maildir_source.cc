@@ -57,7 +57,6 @@ bool ReadThunderbird(std::string_view base_name, const struct stat& status, Sour
   mail->flags = std::move(fields.flags);
   // A change of flags changes the file's date.
   mail->date_us = DeliveryDateOf(own).value_or(mail->date_us);
-  mail->is_date_guessed = true;
   mail->origin = mail::DigestOf(fmt::format("thunderbird {} {}", base_name, status.st_size));
   return !fields.is_deleted;
 }

@@ -177,7 +177,6 @@ Result<> MboxSource::AddMail(const MboxPlace& place) {
   }
   const std::int64_t date_before_us = mails_.empty() ? 0 : mails_.back().date_us;
   mail.date_us = place.date_us.has_value() ? *place.date_us : DeliveryDateOf(parsed.bytes).value_or(date_before_us);
-  mail.is_date_guessed = !place.date_us;
   mail.flags = std::move(parsed.flags);
   mail.uid = parsed.uid;
   mail.uidl = std::move(parsed.uidl);

@@ -7,16 +7,8 @@
 #include <fmt/format.h>
 
 #include "base/text.h"
-#include "mail/ascii.h"
-#include "mail/digest.h"
-#include "mail/header/date.h"
 #include "mail/header/header.h"
-#include "mail/header/thread_fields.h"
-#include "mail/html/html.h"
-#include "mail/mime/file_name.h"
 #include "mail/text/charset.h"
-#include "mail/text/text.h"
-#include "mail/wrappers/rtf.h"
 #include "store/special_use.h"
 
 namespace transfer {
@@ -59,53 +51,6 @@ std::string WithoutCalendarStamps(std::string text) {
   return text;
 }
 
-// All that is not ASCII counts as letters.
-std::string LettersOf(std::string text) {
-  std::erase_if(text, [](char c) { return !mail::IsAsciiAlnum(c) && !mail::IsHighByte(c); });
-  return text;
-}
-
-std::string AsciiOf(std::string text) {
-  std::erase_if(text, [](char c) { return mail::IsHighByte(c); });
-  return text;
-}
-
-// readpst writes "Ann; b@c.test" for "Ann <a@c.test>, <b@c.test>".
-std::string LettersOfNames(std::string_view list) {
-  std::string letters;
-  while (!list.empty()) {
-    const std::string name = LettersOf(mail::DecodeHeaderText(base::TakeUntil(&list, '<')));
-    const std::string_view address = base::TakeUntil(&list, '>');
-    letters += name.empty() ? LettersOf(std::string(address)) : name;
-  }
-  return letters;
-}
-
-// Markup is left out, since Word begins all its HTML in the same way.
-std::string ShownTextOf(std::string body, bool is_html) {
-  struct Shown final : mail::HtmlVisitor {
-    void OnStart(const mail::HtmlElement& /*element*/) override {}
-    void OnEnd(std::string_view /*name*/) override {}
-    void OnText(std::string_view piece, bool is_visible) override { text += is_visible ? piece : ""; }
-    std::string text;
-  } shown;
-  if (!is_html) return body;
-  mail::ReadHtml(body, &shown);
-  return std::move(shown.text);
-}
-
-// readpst attaches a body that is only RTF.
-std::string FirstTextOf(std::string_view beginning) {
-  const mail::MimePart whole = mail::ScanMime(beginning);
-  const mail::MimePart* first = &whole;
-  while (first->IsMultipart()) first = &first->children.front();
-  if (first->type == "text" && first->disposition != "attachment")
-    return ShownTextOf(mail::DecodePartText(beginning, *first), mail::IsHtml(*first));
-  if (mail::DecodeFileName(*first) != kRtfBodyName) return "";
-  const mail::RtfText rtf = mail::ReadRtf(mail::DecodePartBytes(beginning, *first));
-  return ShownTextOf(rtf.text, rtf.is_html);
-}
-
 }  // namespace
 
 bool IsFromReadpst(std::string_view beginning) {
@@ -136,36 +81,23 @@ void NameOutlookFolders(const std::vector<FolderLevels*>& folders, bool has_stor
   }
 }
 
-OutlookMailTraits TraitsOfOutlookMail(std::string_view beginning) {
-  constexpr std::size_t kLettersMax = 2000;
-  const auto field = [beginning](std::string_view name) { return mail::FindHeader(beginning, name).value_or(""); };
-  const std::string id(mail::OwnMessageIdIn(beginning));
-  const auto date = mail::ParseDate(field("Date"));
-  const std::string subject = LettersOf(mail::DecodeHeaderText(field("Subject")));
-  const std::string heading = fmt::format("{} to {}", subject, LettersOfNames(field("To")));
-  const std::string text = LettersOf(FirstTextOf(beginning));
-  const std::string ascii_text = AsciiOf(text);
-  return {.name = mail::DigestOf(fmt::format("<{}> {}", id, AsciiOf(subject))),
-          .second = date ? std::optional(base::SecondsOf(date->time)) : std::nullopt,
-          .heading = mail::DigestOf(heading),
-          .text = mail::DigestOf(text.substr(0, kLettersMax)),
-          .ascii = mail::DigestOf(fmt::format("{} with {}", AsciiOf(heading), ascii_text.substr(0, kLettersMax))),
-          .has_id = !id.empty(),
-          .has_subject = !subject.empty(),
-          .has_text = !text.empty(),
-          .is_mostly_ascii = 2 * ascii_text.size() > text.size()};
-}
-
-Likeness CompareOutlookMails(const OutlookMailTraits& of_readpst, const OutlookMailTraits& ours) {
-  const bool has_date = of_readpst.second.has_value();
-  if (of_readpst.name != ours.name || (has_date && of_readpst.second != ours.second)) return Likeness::kOther;
-  const bool has_same_ascii = of_readpst.ascii == ours.ascii;
-  const bool has_same_heading = of_readpst.heading == ours.heading;
-  if (ours.has_id && (has_date || has_same_ascii)) return Likeness::kSame;
-  if (has_same_heading && ours.has_text && of_readpst.text == ours.text) return Likeness::kSame;
-  const bool is_garbled = has_same_ascii && ours.is_mostly_ascii;
-  const bool is_without_text = has_same_heading && ours.has_subject && !of_readpst.has_text;
-  return has_date && (is_garbled || is_without_text) ? Likeness::kLikely : Likeness::kOther;
+// The lines are: <tab>"Inbox" - 12 items done, 3 items skipped.
+std::vector<std::string> SkippedByReadpst(std::string_view output) {
+  constexpr std::string_view kDone = " items done, ";
+  std::vector<std::string> sentences;
+  while (!output.empty()) {
+    std::string_view line = base::TakeUntil(&output, '\n');
+    const std::size_t done = line.rfind(kDone);
+    if (!line.starts_with("\t\"") || done == std::string_view::npos) continue;
+    const std::string_view folder = line.substr(1, line.rfind('"'));
+    line.remove_prefix(done + kDone.size());
+    const std::uint64_t items = base::ParseNumber<std::uint64_t>(base::TakeUntil(&line, ' ')).value_or(0);
+    if (items == 0) continue;
+    sentences.push_back(
+        fmt::format("readpst has left out {} items of the folder {}: they are tasks, notes or settings, or are damaged",
+                    items, folder));
+  }
+  return sentences;
 }
 
 }  // namespace transfer

@@ -13,7 +13,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   transfer::KindOfFile(file.substr(0, file.find('\n')), file);
   CHECK(transfer::ParseSavedMessage(std::string(file)).bytes.size() <= size);
   CHECK(transfer::WithoutReadpstNumbers(file).size() <= size);
-  transfer::TraitsOfOutlookMail(file);
+  transfer::SkippedByReadpst(file);
   const std::string labels = transfer::TakeGmailFields(&file).value_or("");
   if (const auto places = transfer::PlaceByGmailLabels({{labels, 1}})) CHECK(!places->at(labels).folders.empty());
   return 0;

@@ -22,10 +22,7 @@ DAYS = "settings.days_left"
 
 class TextsTest(unittest.TestCase):
     def setUp(self):
-        checkout = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.web, self.filter_page = checkout / "web", checkout / "docs/reference/filter.md"
-        self.filter_page.parent.mkdir(parents=True)
-        self.filter_page.touch()
+        self.web = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         for name, source in SOURCES.items():
             (self.web / name).parent.mkdir(parents=True, exist_ok=True)
             (self.web / name).write_text(source)
@@ -46,10 +43,6 @@ class TextsTest(unittest.TestCase):
 
     def findings(self):
         return list(Catalogue(self.web).findings())
-
-    def test_a_reason_of_the_filter_without_a_text_is_found(self):
-        self.filter_page.write_text("| Reason | Points |\n| --- | --- |\n| `late` | 1 |\n\n")
-        self.assertEqual(self.findings(), ["reason.late is missing, so the pages would call it a rule of the site"])
 
     def test_the_project_has_no_finding(self):
         self.assertEqual(list(Catalogue(CHECKOUT / "web").findings()), [])

@@ -43,14 +43,6 @@ def has_sound_plurals(text: str, english: str) -> bool:
     return True
 
 
-def built_in_reasons(checkout: pathlib.Path) -> Iterator[str]:
-    """The names in the manual's tables of the filter's reasons and signals."""
-    page = (checkout / "docs/reference/filter.md").read_text()
-    for table in re.findall(r"^\| (?:Reason|Signal) \| Points .*?\n\n", page, re.MULTILINE | re.DOTALL):
-        for cell in re.findall(r"^\|([^|]*)", table, re.MULTILINE):
-            yield from re.findall(r"`(\w+)`", cell)
-
-
 def write_json(path: pathlib.Path, texts: dict[str, str]) -> None:
     path.write_text(json.dumps(texts, ensure_ascii=False, indent=2) + "\n")
 
@@ -87,9 +79,6 @@ class Catalogue:
             if part.parent.name == "mail":
                 yield from (f"{part.name}: no source names {key}" for key in english if key not in self.of_users)
         yield from (f"{key} has changed since it was translated: {self.english[key]}" for key in self.stale_keys())
-        for name in built_in_reasons(self.web.parent):
-            if not {f"reason.{name}", f"reason.{name.partition('_')[0]}_"} & self.english.keys():
-                yield f"reason.{name} is missing, so the pages would call it a rule of the site"
         unrecorded = sorted(self.of_users ^ self.checksums.keys())
         if unrecorded:
             yield f"{CHECKSUMS} is out of date for {', '.join(unrecorded)}"

@@ -1,5 +1,4 @@
 import { render } from "preact";
-import { ignoreSecondClicks } from "./core/double_clicks";
 import { useLoading } from "./core/loading";
 import { route } from "./core/route";
 import { endSession, loadSession, session, watchSession } from "./core/session";
@@ -38,7 +37,6 @@ function App() {
 }
 
 applyTheme();
-ignoreSecondClicks(document);
 watchSession();
 watchLogout({
   handOver: handOverToWebmail,

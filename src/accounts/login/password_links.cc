@@ -142,15 +142,12 @@ async::Task<base::Result<RecoveryAddress>> FindRecipientOfLinks(const Site* site
   co_return counts ? *stored : RecoveryAddress();
 }
 
-base::Result<> CheckRecoveryAddress(const Site* site, const std::string& address) {
-  if (IsOutsideSite(site, address)) return {};
-  return base::Error(base::Errc::kInvalid,
-                     fmt::format("{} is an address of this site; give one at another provider", address));
-}
-
 async::Task<base::Result<>> SetRecoveryAddress(const Site* site, store::AccountId account, RecoveryAddress recovery) {
   const std::string& address = recovery.address;
-  if (!address.empty()) CO_RETURN_IF_ERROR(CheckRecoveryAddress(site, address));
+  if (!address.empty() && !IsOutsideSite(site, address)) {
+    co_return base::Error(base::Errc::kInvalid,
+                          fmt::format("{} is an address of this site; give one at another provider", address));
+  }
   std::vector<store::ValueChange> changes = RemovalsOfLinks();
   changes.push_back(RemoveRow<PasswordLink>(PasswordLink::kConfirmation));
   changes.push_back(address.empty() ? RemoveRow<RecoveryAddress>({}) : PutRow({}, recovery));

@@ -86,9 +86,7 @@ async::Task<base::Result<>> EndGrantsOf(gateway::Client* mail, store::AccountId 
 async::Task<base::Result<std::string>> ReadRecoveryAddress(gateway::Client* mail, store::AccountId account);
 // The same, but the default one if links may not go there: its setter's access has ended, or the site has its domain.
 async::Task<base::Result<RecoveryAddress>> FindRecipientOfLinks(const Site* site, store::Account account);
-// `address` is canonical. Errors: kInvalid (it is one of the site's).
-base::Result<> CheckRecoveryAddress(const Site* site, const std::string& address);
-// Ends the account's links too. An empty address removes it. Errors: those of CheckRecoveryAddress().
+// Ends the account's links too. An empty address removes it. Errors: kInvalid (it is one of the site's).
 async::Task<base::Result<>> SetRecoveryAddress(const Site* site, store::AccountId account, RecoveryAddress recovery);
 async::Task<base::Result<>> EndPasswordLinks(gateway::Client* mail, store::AccountId account);
 

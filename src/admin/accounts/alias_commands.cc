@@ -222,17 +222,6 @@ async::Task<Result<>> CheckStars(const AccountParts* parts, std::string address,
   co_return is_plain;
 }
 
-// An account keeps its mail only if the alias or list at its address names it: any other way back would be a loop.
-template <class Row>
-Answer PreviewAlias(const AccountParts* parts, std::string address, std::optional<Row> old, Row row) {
-  const auto keeps_copy = [&address](const Row& one) { return std::ranges::count(one.targets, address) > 0; };
-  const Result<store::Account> account = co_await parts->mail()->FindAccount(address);
-  if (!accounts::IsNotFound(account)) CO_RETURN_IF_ERROR(account);
-  json::object answer = AliasJson(AliasKey(address), row);
-  answer["diverts_account"] = account.has_value() && (!old || keeps_copy(*old)) && !keeps_copy(row);
-  co_return answer;
-}
-
 template <class Row>
 Answer AddAlias(const AccountParts* parts, typename AliasKind<Row>::Add request) {
   constexpr bool kIsAlias = std::is_same_v<Row, Alias>;
@@ -260,11 +249,7 @@ Answer AddAlias(const AccountParts* parts, typename AliasKind<Row>::Add request)
   for (const std::string& target : removed) std::erase(row.targets, target);
   CO_RETURN_IF_ERROR(AddTargets(address, added, &row));
   CO_RETURN_IF_ERROR(ReadAliasSettings(request, &row));
-  if constexpr (!kIsAlias) {
-    CO_RETURN_IF_ERROR(co_await ReadPostSettings(parts, &request, &row));
-    CO_RETURN_IF_ERROR(co_await CheckListSettings(parts, address, old, row, request.external_id.has_value()));
-  }
-  if (request.dry_run) co_return co_await PreviewAlias(parts, address, old, row);
+  if constexpr (!kIsAlias) CO_RETURN_IF_ERROR(co_await ReadPostSettings(parts, &request, &row));
   if (!old) CO_RETURN_IF_ERROR(co_await EndEarlierGroups(parts, {address}));
   CO_RETURN_IF_ERROR(co_await CommitAlias(parts, accounts::PutRow(key, row), std::move(held)));
   if (!old || old->targets != row.targets) co_await parts->forwarding->ReportAlias(address, request.caller());

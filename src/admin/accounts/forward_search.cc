@@ -11,7 +11,6 @@
 #include "accounts/aliases.h"
 #include "accounts/final_recipients.h"
 #include "accounts/login/login_state.h"
-#include "accounts/policy.h"
 #include "async/deadline.h"
 #include "gateway/sharing.h"
 #include "routing/lookup.h"
@@ -77,9 +76,6 @@ Task<Result<Referrers>> FindReferrers(const accounts::Site* site, const Forwardi
   }
 }
 
-Task<Result<bool>> TargetReachesReader(const accounts::Site* site, const Forwarding* forwarding, std::string target,
-                                       std::set<std::string>* seen);
-
 // Whether somebody may see mail that is sent to the account: there, or where it is forwarded. An account that is in
 // `seen` has been asked already, and so leads to nobody new.
 Task<Result<bool>> ReachesReader(const accounts::Site* site, const Forwarding* forwarding, std::string address,
@@ -93,20 +89,12 @@ Task<Result<bool>> ReachesReader(const accounts::Site* site, const Forwarding* f
   ASSIGN_OR_CO_RETURN(const std::vector<Forward> forwards, co_await forwarding->List(account));
   for (const Forward& forward : forwards) {
     if (forward.state != Forward::State::kActive) continue;
-    Result<bool> is_read = co_await TargetReachesReader(site, forwarding, forward.to, seen);
-    if (!is_read || *is_read) co_return is_read;
-  }
-  co_return false;
-}
-
-Task<Result<bool>> TargetReachesReader(const accounts::Site* site, const Forwarding* forwarding, std::string target,
-                                       std::set<std::string>* seen) {
-  ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await ExpandTarget(site, std::move(target)));
-  for (const routing::Destination& destination : expansion.destinations) {
-    if (destination.is_spam_trap()) continue;
-    if (!destination.is_local()) co_return true;
-    Result<bool> is_read = co_await ReachesReader(site, forwarding, destination.account, seen);
-    if (!is_read || *is_read) co_return is_read;
+    ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await ExpandTarget(site, forward.to));
+    for (const routing::Destination& destination : expansion.destinations) {
+      if (!destination.is_local()) co_return true;
+      Result<bool> is_read = co_await ReachesReader(site, forwarding, destination.account, seen);
+      if (!is_read || *is_read) co_return is_read;
+    }
   }
   co_return false;
 }
@@ -183,27 +171,6 @@ Task<Result<bool>> LeadsOutside(const accounts::Site* site, std::string target) 
 Task<Result<bool>> IsDeliverable(const accounts::Site* site, std::string address) {
   ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await ExpandTarget(site, std::move(address)));
   co_return !expansion.destinations.empty();
-}
-
-Task<Result<>> CheckReceivesMail(const accounts::Site* site, std::string address) {
-  ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await ExpandTarget(site, address));
-  if (expansion.destinations.empty())
-    co_return base::Error(base::Errc::kInvalid,
-                          fmt::format("there is no address {} here; check its spelling", address));
-  for (const routing::Destination& destination : expansion.destinations) {
-    if (!destination.is_local() || destination.is_spam_trap()) co_return Result<>();
-    ASSIGN_OR_CO_RETURN(const accounts::Policy policy, co_await accounts::FindPolicy(site->mail, destination.account));
-    if (!policy.IsOn(accounts::Setting::kReceiving)) co_return Result<>();
-  }
-  co_return base::Error(
-      base::Errc::kInvalid,
-      fmt::format("{} receives no mail, because a policy forbids it; choose another address", address));
-}
-
-Task<Result<bool>> ForwardReachesReader(const accounts::Site* site, const Forwarding* forwarding, std::string from,
-                                        std::string target) {
-  std::set<std::string> seen{std::move(from)};
-  co_return co_await TargetReachesReader(site, forwarding, std::move(target), &seen);
 }
 
 Task<std::vector<std::string>> WarnOfRulesFor(const accounts::Site* site, const Forwarding* forwarding,

@@ -23,12 +23,6 @@ async::Task<base::Result<routing::Expansion>> ExpandTarget(const accounts::Site*
 async::Task<base::Result<bool>> LeadsOutside(const accounts::Site* site, std::string target);
 // Whether mail to the address reaches anybody. It is taken to do so if the address is elsewhere.
 async::Task<base::Result<bool>> IsDeliverable(const accounts::Site* site, std::string address);
-// Errors: kInvalid (the address is one of ours, and mail to it would be refused).
-async::Task<base::Result<>> CheckReceivesMail(const accounts::Site* site, std::string address);
-// Whether somebody may see the mail that the account `from` forwards to the target, there or where it is forwarded
-// next. A locked account has a reader only if its folders are shared.
-async::Task<base::Result<bool>> ForwardReachesReader(const accounts::Site* site, const Forwarding* forwarding,
-                                                     std::string from, std::string target);
 
 // For an account that is locked or removed: warnings that name the accounts whose rules or scripts forward to it alone
 // or file into its folders, or one that says that the search has failed. They name only accounts of the caller's

@@ -302,12 +302,6 @@ sieve::AccountScripts Forwarding::ScriptsOf(const store::Account& account, Calle
   return {world_.site->mail, account.id, GuardOf(account, std::move(caller))};
 }
 
-Task<Result<>> Forwarding::CheckTarget(store::Account account, std::string target) const {
-  Forward forward{.to = std::move(target)};
-  ASSIGN_OR_CO_RETURN(forward.is_outside, co_await LeadsOutside(world_.site, forward.to));
-  co_return co_await CheckNew(&account, &forward);
-}
-
 // Only new targets are checked, so that a user can still edit a script which has become forbidden.
 Task<Result<>> Forwarding::Guard(store::Account account, Caller caller, sieve::ScriptChange change) {
   ASSIGN_OR_CO_RETURN(const std::vector<Forward> before, co_await ForwardsOfListing(&world_, change.before));
@@ -363,7 +357,9 @@ Task<Result<>> Forwarding::CheckNew(const store::Account* account, const Forward
   }
   // A client's script is taken as it is, since RFC 5804 §2.6 has the server check only its validity.
   if (forward->source != Forward::Source::kConsole) co_return Result<>();
-  co_return co_await CheckReceivesMail(world_.site, forward->to);
+  ASSIGN_OR_CO_RETURN(const bool is_deliverable, co_await IsDeliverable(world_.site, forward->to));
+  if (is_deliverable) co_return Result<>();
+  co_return Error(Errc::kInvalid, fmt::format("there is no address {} here; check its spelling", forward->to));
 }
 
 Task<void> Forwarding::ReportToAdministrators(store::Account account, Caller caller, std::string targets) {

@@ -84,12 +84,10 @@ class Forwarding {
   async::Task<base::Result<Stopped>> Stop(store::Account account, Reach reach, Caller caller);
 
   // For every change of scripts or rules. New forwarding that the policy forbids, or that a rule of the console sends
-  // to an address here that takes no mail, is refused with kInvalid. The user is told of each change, and under the
-  // policy "reported" so are the administrators.
+  // to an unknown address here, is refused with kInvalid. The user is told of each change, and under the policy
+  // "reported" so are the administrators.
   sieve::ScriptGuard GuardOf(store::Account account, Caller caller);
   sieve::AccountScripts ScriptsOf(const store::Account& account, Caller caller);
-  // Returns what that guard would say of a new rule of the console that forwards to the target.
-  async::Task<base::Result<>> CheckTarget(store::Account account, std::string target) const;
   // The same guard for a change of an identity.
   async::Task<base::Result<>> GuardIdentity(store::Account account, Caller caller, accounts::IdentityChange change);
   // After a command has changed the alias of an address. If that is an account's, its user is told.

@@ -17,7 +17,6 @@
 #include "accounts/domains.h"
 #include "accounts/lifecycle/offboarding.h"
 #include "accounts/login/login_state.h"
-#include "accounts/login/password_links.h"
 #include "accounts/profile.h"
 #include "admin/control/json_values.h"
 #include "admin/operations/accounts.h"
@@ -64,16 +63,6 @@ Result<> ReadImportedPassword(const op::AccountEntry& entry, NewAccount* account
   return auth::CheckIsPassword(account->password);
 }
 
-bool IsToBeInvited(const accounts::AccountLine& account) {
-  return account.password.empty() && account.password_hash.empty() && !account.is_locked;
-}
-
-Result<> CheckImportedRecoveryAddress(const accounts::Site* site, const std::string& typed) {
-  if (typed.empty()) return {};
-  ASSIGN_OR_RETURN(const std::string address, CanonicalAddress(typed));
-  return accounts::CheckRecoveryAddress(site, address);
-}
-
 Result<> ReadNewAccount(const AccountParts* parts, const Arguments& given, NewAccount* account) {
   for (const auto& member : given.members()) {
     if (op::kNewAccount.Find(member.key()) != nullptr) continue;
@@ -84,8 +73,6 @@ Result<> ReadNewAccount(const AccountParts* parts, const Arguments& given, NewAc
   ASSIGN_OR_RETURN(const op::AccountEntry entry, op::Parse<op::AccountEntry>(given));
   ASSIGN_OR_RETURN(account->address, parts->users->NewAddress(entry.address));
   RETURN_IF_ERROR(ReadImportedPassword(entry, account));
-  if (Result<> valid = CheckImportedRecoveryAddress(parts->site, entry.recovery_address.text()); !valid)
-    return std::move(valid).error().In("its recovery address");
   account->state.is_locked = entry.locked;
   account->profile = {.name = entry.name,
                       .given_name = entry.given_name,
@@ -250,14 +237,13 @@ json::object EntryOfAccount(const accounts::AccountLine& account) {
   for (const auto& [name, value] : account.details) entry[name] = value;
   if (account.quota_bytes) entry["quota_bytes"] = *account.quota_bytes;
   if (account.is_locked) entry["locked"] = true;
-  if (IsToBeInvited(account) && !account.recovery_address.empty()) entry["recovery_address"] = account.recovery_address;
   return entry;
 }
 
 json::array InviteesOf(const accounts::AccountFile& file) {
   json::array invitees;
   for (const accounts::AccountLine& account : file.accounts) {
-    if (IsToBeInvited(account))
+    if (account.password.empty() && account.password_hash.empty() && !account.is_locked)
       invitees.push_back(json::object{{"address", account.address}, {"to", account.recovery_address}});
   }
   return invitees;

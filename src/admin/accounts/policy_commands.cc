@@ -128,10 +128,10 @@ Result<PolicyRow> EditedRow(const PolicyChain& chain, PolicyLevel level, const o
   return row;
 }
 
-bool MayAffectAccounts(const PolicyEdit& edit) {
+bool ConcernsLogins(const PolicyEdit& edit) {
   return std::ranges::any_of(
       std::array{Setting::kSecondFactor, Setting::kImap, Setting::kPop3, Setting::kSmtp, Setting::kSieve,
-                 Setting::kJmap, Setting::kDav, Setting::kLoginNetworks, Setting::kEnrolmentDays, Setting::kReceiving},
+                 Setting::kJmap, Setting::kDav, Setting::kLoginNetworks, Setting::kEnrolmentDays},
       [&edit](Setting setting) { return edit.Changes(setting); });
 }
 
@@ -151,9 +151,6 @@ async::Task<Result<json::object>> EffectsOn(const accounts::Site* site, const Po
   const bool has_new_duty = duty.is_required && (!old_duty.is_required || duty.deadline != old_duty.deadline);
   const bool may_notice = loses_protocol || loses_network || has_new_duty || duty.rule > old_duty.rule;
   json::object row{{"address", JsonText(account.address)}, {"effects", json::array()}};
-  // Teams and locked accounts have no logins, but they get mail.
-  if (!before.Effective().IsOn(Setting::kReceiving) && after.Effective().IsOn(Setting::kReceiving))
-    row["effects"].as_array().emplace_back("loses_mail");
   if (!may_notice || accounts::LoginState::Of(listed.password_hash).is_locked) co_return row;
   bool has_factor = false;
   if (account.values_revision != store::kNoRevision) {
@@ -170,8 +167,7 @@ async::Task<Result<json::object>> EffectsOn(const accounts::Site* site, const Po
     effects.emplace_back("needs_app_password");
   if (loses_protocol) effects.emplace_back("loses_protocol");
   if (loses_network) effects.emplace_back("loses_network");
-  json::array& all = row["effects"].as_array();
-  all.insert(all.begin(), effects.begin(), effects.end());
+  row["effects"] = std::move(effects);
   co_return row;
 }
 
@@ -260,7 +256,7 @@ Answer ChangePolicy(const AccountParts* parts, PolicyHolder holder, PolicyDefaul
   answer["warnings"] = WarningsOfPolicy(parts->site, chain.Effective());
   answer["silent_nodes"] = 0;
   if (request.dry_run) {
-    if (MayAffectAccounts(edit)) CO_RETURN_IF_ERROR(co_await Preview(parts->site, &edit, request.after, &answer));
+    if (ConcernsLogins(edit)) CO_RETURN_IF_ERROR(co_await Preview(parts->site, &edit, request.after, &answer));
     co_return answer;
   }
   if (edit.after != edit.before)
@@ -295,21 +291,6 @@ Result<std::string> ParseDraft(Setting setting, std::string_view typed) {
   return entry ? entry->text : std::string();
 }
 
-// Returns the row of the account's policies that a draft is for, or nothing if it is for the policy of others.
-Result<std::optional<PolicyLevel>> LevelOfDraft(const std::string& typed, const std::string& account) {
-  if (typed == PolicyRow::kSiteKey) return PolicyLevel::kSite;
-  ASSIGN_OR_RETURN(const std::string holder, typed.empty() ? account : CanonicalAddressOrDomain(typed));
-  if (holder == account) return PolicyLevel::kAccount;
-  if (holder == fmt::format("@{}", accounts::DomainOf(account))) return PolicyLevel::kDomain;
-  return std::nullopt;
-}
-
-void PutDraft(Setting setting, std::string text, PolicyRow* row) {
-  std::erase_if(row->entries, [setting](const auto& other) { return other.setting == std::to_underlying(setting); });
-  const std::uint64_t value = text.empty() ? 0 : 1;
-  row->entries.push_back({.setting = std::to_underlying(setting), .value = value, .text = std::move(text)});
-}
-
 Answer PreviewFooter(const AccountParts* parts, op::PolicyPreview request) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(request.address));
   const accounts::Author author{.email = account.address, .address = account.address};
@@ -317,17 +298,10 @@ Answer PreviewFooter(const AccountParts* parts, op::PolicyPreview request) {
   mail::Footer draft;
   ASSIGN_OR_CO_RETURN(draft.text, ParseDraft(settings.text, request.text));
   ASSIGN_OR_CO_RETURN(draft.html, ParseDraft(settings.html, request.html));
-  ASSIGN_OR_CO_RETURN(const std::optional<PolicyLevel> level, LevelOfDraft(request.draft_of.text(), account.address));
-  const PolicyHolder holder{PolicyLevel::kAccount, std::string(accounts::DomainOf(account.address)), account};
-  ASSIGN_OR_CO_RETURN(PolicyChain chain, co_await ReadChain(parts->mail(), holder, PolicyDefaults()));
-  if (level && !draft.empty()) {
-    PutDraft(settings.text, draft.text, &chain.RowOf(*level));
-    PutDraft(settings.html, draft.html, &chain.RowOf(*level));
-  }
-  mail::Footer footer = accounts::TemplateOf(chain.Resolve(settings.text), chain.Resolve(settings.html));
-  if (!footer.empty()) {
-    ASSIGN_OR_CO_RETURN(footer, co_await accounts::FillTemplate(parts->mail(), footer, author));
-  }
+  CO_RETURN_IF_ERROR(co_await parts->mail()->AwaitSiteRevision());
+  auto filling = draft.empty() ? accounts::FindFooter(parts->mail(), settings, author)
+                               : accounts::FillTemplate(parts->mail(), draft, author);
+  ASSIGN_OR_CO_RETURN(const mail::Footer footer, co_await std::move(filling));
   co_return json::object{{"text", footer.text}, {"html", footer.html}};
 }
 

@@ -14,7 +14,6 @@
 #include "gateway/sharing.h"
 #include "mail/address/address.h"
 #include "mailboxes/ensure_folder.h"
-#include "mailboxes/folder_references.h"
 
 namespace admin {
 
@@ -91,8 +90,6 @@ Answer MailboxCommands::Prepare(op::MailboxPrepare request) {
   // The UIDVALIDITY of a folder that the account has deleted is refused.
   const auto past = set && !request.skips_lost_uids ? gateway::MailboxPast::kNone : gateway::MailboxPast::kPossible;
   CO_RETURN_IF_ERROR(co_await gateway::RestrictRecreated(parts_.mail, account, ensured.created, past));
-  // Only now is it certain from whom the folder is hidden.
-  if (!ensured.created.empty()) co_await mailboxes::FollowCreation({parts_.mail, account}, mailbox->name);
   if (!set && set.error().code() != Errc::kExists && set.error().code() != Errc::kInvalid) co_return Error(set.error());
   if (request.subscribed && *request.subscribed != mailbox->subscribed) {
     CO_RETURN_IF_ERROR(co_await parts_.mail->Subscribe(account, mailbox->name, *request.subscribed));
@@ -108,7 +105,6 @@ Answer MailboxCommands::Prepare(op::MailboxPrepare request) {
 Answer MailboxCommands::Rename(op::MailboxRename request) {
   ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(request.address));
   CO_RETURN_IF_ERROR(co_await parts_.mail->RenameMailbox(account, request.mailbox, request.to));
-  co_await mailboxes::FollowRename({parts_.mail, account}, &parts_.edit_rules, request.mailbox, request.to);
   co_return json::object{{"name", JsonText(request.to)}};
 }
 

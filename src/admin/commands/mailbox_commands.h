@@ -15,7 +15,6 @@
 #include "async/task_group.h"
 #include "base/result.h"
 #include "gateway/client.h"
-#include "mailboxes/services.h"
 #include "pop3/proto/uidl_format.h"
 #include "replog/log.h"
 
@@ -33,7 +32,6 @@ class MailboxCommands {
     std::string volume_id;
     pop3::UidlFormat uidl_format;
     const std::uint64_t* message_bytes_max;
-    mailboxes::RuleEditor edit_rules{};
   };
   MailboxCommands(async::Executor executor, Parts parts) : parts_(std::move(parts)), imports_(executor, "imports") {}
 

@@ -1,6 +1,5 @@
 // The commands that show and change an account's out-of-office reply, forwarding and filing rules.
 #include <algorithm>
-#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -12,7 +11,6 @@
 #include "admin/accounts/forwarding.h"
 #include "admin/accounts/forwarding_commands.h"
 #include "admin/accounts/parts.h"
-#include "admin/console/filing_rules.h"
 #include "admin/console/rule_script.h"
 #include "admin/console/vacation_settings.h"
 #include "admin/control/json_values.h"
@@ -21,7 +19,6 @@
 #include "base/bytes.h"
 #include "base/crc32c.h"
 #include "sieve/script.h"
-#include "store/names.h"
 
 namespace admin {
 namespace {
@@ -172,42 +169,7 @@ Answer SetVacation(const AccountParts* parts, op::VacationSet request) {
   co_return co_await ShowVacation(parts, request);
 }
 
-using FolderEdit = std::function<void(std::vector<mailboxes::FilingRule>*)>;
-
-Result<> ApplyFolderEdit(const FolderEdit& edit, sieve::ScriptListing& listing) {
-  const json::object settings = ReadRuleSettings(listing.rules.settings);
-  json::array rules = ListIn(settings, "rules");
-  std::vector<json::object*> moving;
-  std::vector<mailboxes::FilingRule> before;
-  for (json::value& value : rules) {
-    json::object& rule = value.as_object();
-    if (StringIn(rule, "action") != "move") continue;
-    ASSIGN_OR_RETURN(std::string folder, store::CanonicalMailboxName(StringIn(rule, "target"), UINT32_MAX));
-    moving.push_back(&rule);
-    before.push_back({StringIn(rule, "name"), std::move(folder)});
-  }
-  std::vector<mailboxes::FilingRule> after = before;
-  edit(&after);
-  for (std::size_t i = 0; i < moving.size(); ++i) {
-    if (after.at(i).folder != before[i].folder) (*moving[i])["target"] = JsonText(after[i].folder);
-  }
-  if (rules == ListIn(settings, "rules")) return {};
-  return ApplyRuleChange({.given = {{"rules", std::move(rules)}}}, listing);
-}
-
-async::Task<Result<>> EditFoldersOfRules(Forwarding* forwarding, store::Account account, FolderEdit edit) {
-  // No rule is active, and a change would activate suspended ones.
-  if (account.script_revision == 0) co_return Result<>();
-  const sieve::AccountScripts scripts = forwarding->ScriptsOf(account, {});
-  co_return co_await scripts.Change(std::bind_front(ApplyFolderEdit, std::move(edit)));
-}
-
 }  // namespace
-
-mailboxes::RuleEditor MakeRuleEditor(Forwarding* forwarding) {
-  if (forwarding == nullptr) return nullptr;
-  return std::bind_front(EditFoldersOfRules, forwarding);
-}
 
 Answer ReadVacationSettings(sieve::AccountScripts scripts) {
   ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing, co_await scripts.List());

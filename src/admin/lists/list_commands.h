@@ -1,7 +1,6 @@
 // The commands with which owners run their lists, and the parts of list.add and list.remove that concern posts.
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "accounts/aliases.h"
@@ -21,11 +20,6 @@ boost::json::object ListJson(const std::string& address, const accounts::Mailing
 // Errors: kInvalid, kNotFound (an owner has no account).
 async::Task<base::Result<>> ReadPostSettings(const AccountParts* parts, const op::ListAdd* request,
                                              accounts::MailingList* list);
-// Gathers what CheckNoNewConflict() needs, and returns its result. `before` is empty for a new list. `is_provisioned`
-// says that an identity provider makes the change.
-async::Task<base::Result<>> CheckListSettings(const AccountParts* parts, std::string address,
-                                              std::optional<accounts::MailingList> before, accounts::MailingList after,
-                                              bool is_provisioned = false);
 // Checks that a list can be removed, which would leave its queued posts to nobody. Errors: kBusy.
 async::Task<base::Result<>> CheckNoPostWaits(const AccountParts* parts, std::string address);
 

@@ -8,14 +8,12 @@
 
 #include <fmt/format.h>
 
-#include "accounts/login/login_state.h"
 #include "accounts/policy.h"
 #include "accounts/rights/group_rights.h"
 #include "admin/accounts/forward_search.h"
 #include "admin/accounts/forwarding.h"
 #include "admin/control/json_values.h"
 #include "admin/lists/list_commands.h"
-#include "admin/lists/list_conflicts.h"
 #include "admin/lists/list_operations.h"
 #include "base/random.h"
 #include "gateway/mixed_versions/entry_versions.h"
@@ -68,21 +66,6 @@ Result<> CheckAllNodesModerate(const AccountParts* parts, const MailingList& lis
   return Error(Errc::kInvalid, "until all nodes are upgraded, a moderated list needs `--list-fields`");
 }
 
-Task<Result<ListSettings>> ReadListSettings(gateway::Client* mail, std::string address, MailingList row) {
-  ListSettings list{.address = std::move(address), .row = std::move(row)};
-  list.is_provisioned = !list.row.external_id.empty();
-  const Result<store::Account> account = co_await mail->FindAccount(list.address);
-  if (!accounts::IsNotFound(account)) CO_RETURN_IF_ERROR(account);
-  list.has_account = account.has_value();
-  for (const std::string& owner : list.row.owners) {
-    const Result<store::Credentials> credentials = co_await mail->FindCredentials(owner);
-    if (accounts::IsNotFound(credentials)) continue;
-    CO_RETURN_IF_ERROR(credentials);
-    if (!accounts::LoginState::Of(credentials->password_hash).is_locked) list.has_unlocked_owner = true;
-  }
-  co_return list;
-}
-
 // An owner would otherwise hand out, or take, what only administrators may.
 Task<Result<>> CheckOwnersChooseMembers(const AccountParts* parts, std::string address, const MailingList* list) {
   if (!list->external_id.empty())
@@ -121,9 +104,7 @@ class ListChange {
     ASSIGN_OR_CO_RETURN(const std::optional<store::Account> reported, co_await ApplyForwardingPolicy());
     async::TaskLock::Held held = co_await parts_->site->changes->Take();
     ASSIGN_OR_CO_RETURN(list_, co_await ReadManagedList(parts_, address_));
-    const MailingList before = list_;
     CO_RETURN_IF_ERROR(Edit());
-    CO_RETURN_IF_ERROR(co_await CheckListSettings(parts_, address_, before, list_));
     CO_RETURN_IF_ERROR(
         co_await accounts::Commit(parts_->site, {accounts::PutRow(accounts::AliasKey(address_), list_)}));
     held.reset();
@@ -270,17 +251,6 @@ Task<Result<>> ReadPostSettings(const AccountParts* parts, const op::ListAdd* re
   }
   if (list->has_list_fields && list->link_key.empty()) list->link_key = base::RandomHex(kLinkKeyBytes);
   co_return CheckAllNodesModerate(parts, *list);
-}
-
-Task<Result<>> CheckListSettings(const AccountParts* parts, std::string address, std::optional<MailingList> before,
-                                 MailingList after, bool is_provisioned) {
-  std::optional<ListSettings> old;
-  if (before) {
-    ASSIGN_OR_CO_RETURN(old, co_await ReadListSettings(parts->mail(), address, *std::move(before)));
-  }
-  ASSIGN_OR_CO_RETURN(ListSettings next, co_await ReadListSettings(parts->mail(), address, std::move(after)));
-  next.is_provisioned = next.is_provisioned || is_provisioned;
-  co_return CheckNoNewConflict(old, next);
 }
 
 }  // namespace admin

@@ -182,8 +182,7 @@ struct UserRename : OfAccount {
 
 inline constexpr Shape kNewAccount{"NewAccount", {{Optional(kText), {"password", "password_hash", "name"}},
     {Optional(kText), {"given_name", "family_name", "title", "department", "company", "phone", "mobile"}},
-    {Optional(kInteger), {"quota_bytes"}}, {Optional(kBool), {"locked"}},
-    {Optional(kText), {"recovery_address"}, "It is only checked, for the invitation that follows"}}, &kAddress};
+    {Optional(kInteger), {"quota_bytes"}}, {Optional(kBool), {"locked"}}}, &kAddress};
 inline constexpr Shape kLineError{"LineError", {{kInteger, {"line"}}, {kText, {"error"}}}};
 inline constexpr Shape kImportedAccounts{"ImportedAccounts", {kSkippedLeavers, {Optional(kTexts), {"warnings"}}},
     &kImported};
@@ -206,7 +205,6 @@ struct AccountEntry : OfAccount {
   std::string company = OptionalText("company", kProfileBytesMax);
   std::string phone = OptionalText("phone", kProfileBytesMax);
   std::string mobile = OptionalText("mobile", kProfileBytesMax);
-  ScopedAddress recovery_address = OptionalAddress("recovery_address", kReceivesMail, 254);
 };
 
 struct UserImport : Request {

@@ -144,9 +144,7 @@ struct DkimRemove : OfKeys {
 
 // ---- Aliases and lists ----
 
-inline constexpr Shape::Members kDivertsAccount{Optional(kBool), {"diverts_account"},
-    "Of a dry run: the account that has this address would get no more mail"};
-inline constexpr Shape kAlias{"Alias", {{kTexts, {"targets"}}, {Optional(kTexts), {"warnings"}}, kDivertsAccount,
+inline constexpr Shape kAlias{"Alias", {{kTexts, {"targets"}}, {Optional(kTexts), {"warnings"}},
     {Optional(kBool), {"pattern"}, "Only if the address has the form of a pattern. False: it is literal"},
     {Optional(kBool), {"removed"}}}, &kAddress};
 inline constexpr Shape kImportedAliases{"ImportedAliases", {{Optional(kTexts), {"warnings"}},
@@ -157,7 +155,7 @@ inline constexpr Label kModerationLabel{"moderation", "Whose posts wait for an o
     "--moderation WHOSE"};
 inline constexpr Shape kMailingList{"List", {{kTexts, {"members", "senders", "owners", "unsubscribed"}},
     {kBool, {"members_only", "list_fields"}}, {OneOf(kModerations), {"moderation"}},
-    {kText, {"owner", "name", "external_id"}}, {Optional(kTexts), {"warnings"}}, kDivertsAccount,
+    {kText, {"owner", "name", "external_id"}}, {Optional(kTexts), {"warnings"}},
     {Optional(kBool), {"removed"}}}, &kAddress};
 inline constexpr Shape kLists{"Lists", {{List(kMailingList), {"lists"}}, kNext}};
 
@@ -195,7 +193,6 @@ struct AliasAdd : AliasEntry {
   std::vector<ScopedAddress> without = Addresses({"without", "Remove these targets, if it has them"}, kCompared,
       accounts::kTargetsMax);
   bool only_if_new = Flag(kOnlyIfNew);
-  bool dry_run = DryRun();
 };
 
 struct AliasImport : Request {
@@ -254,7 +251,6 @@ struct ListAdd : OfList {
   bool only_if_new = Flag(kOnlyIfNew);
   std::optional<std::string> name = IfGiven(OptionalText("name", accounts::Profile::kTextBytesMax));
   std::optional<std::string> external_id = IfGiven(OptionalText("external_id", accounts::Profile::kTextBytesMax));
-  bool dry_run = DryRun();
 };
 
 struct ListShow : OfList {

@@ -33,7 +33,7 @@ inline constexpr unsigned kNeedsPasswordInConsole = 8;
 // A login may use it while it must first change the password, or add a second factor.
 inline constexpr unsigned kChangesPassword = 16;
 inline constexpr unsigned kEnrols = 32;
-// For a team, these members need no role (accounts::TeamMember). Other arguments must not widen what it reaches.
+// For a team, these members need no role (accounts::TeamMember). The operation has no other argument with a scope.
 inline constexpr unsigned kOrTeamReader = 64;
 inline constexpr unsigned kOrTeamSender = 128;
 // The same for the owners of a list.

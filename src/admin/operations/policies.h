@@ -35,11 +35,11 @@ inline constexpr Shape kPolicy{"Policy", {
         "What is set here, or `inherit`"},
     {kPolicyValues, {"effective"}}, {List(kPolicySetting), {"settings"}}}};
 inline constexpr Shape kAffected{"Affected", {
-    {List(OneOf("must_enrol|needs_app_password|loses_protocol|loses_network|loses_mail")), {"effects"}},
+    {List(OneOf("must_enrol|needs_app_password|loses_protocol|loses_network")), {"effects"}},
     {Optional(kText), {"enrol_by"}, "With `must_enrol`: the end of the period for that"}}, &kAddress};
 inline constexpr Shape kChangedPolicy{"ChangedPolicy", {
     {ForManagers(List(kAffected), "address"), {"affected"},
-        "Of a dry run: the accounts whose logins would change, or that would get no more mail"}, kNext,
+        "Of a dry run: the accounts whose logins would change"}, kNext,
     {kTexts, {"warnings"}}, {kInteger, {"silent_nodes"}}}, &kPolicy};
 
 inline constexpr std::size_t kPolicyTextBytesMax = 16u << 10;
@@ -97,7 +97,7 @@ struct PolicyChange : Request {
           "inherit|off|on")};
   bool exception = Flag(Needs(kAdmin, {"exception",
       "Allow values that are looser than the site's or the configuration's; only for the role admin", "--exception"}));
-  bool dry_run = DryRun({"dry_run", "Change nothing, and list the accounts that are affected", "--dry-run"});
+  bool dry_run = DryRun({"dry_run", "Change nothing, and list the accounts whose logins would change", "--dry-run"});
   std::string after = OptionalText({"after", "The `next` of the previous dry run"});
 };
 
@@ -143,9 +143,6 @@ struct PolicyPreview : OfAccount {
   bool signature = Flag({"signature", "Show the managed signature instead", "--signature"});
   std::string text = OptionalText({"text", "A draft, in place of what is in force", "--text TEXT"}, kPolicyTextBytesMax);
   std::string html = OptionalText({"html", "A draft in HTML", "--html HTML"}, kPolicyTextBytesMax);
-  ScopedAddress draft_of = OptionalAddress({"draft_of",
-      "The policy that the draft is for: `site`, @domain or an account (default: this account)", "--draft-of HOLDER"},
-      kCompared);
 };
 
 // ---- Recovery addresses and invitations ----

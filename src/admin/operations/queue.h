@@ -161,7 +161,7 @@ struct OfQuarantined : Request {
 struct QuarantineList : Request {
   static constexpr Declaration kDeclaration{"quarantine.list", kReads,
       "List quarantined mail, once for each account that it is for", &kQuarantine,
-      {{"GET", "/quarantine", kHelpDesk, kOrOwn | kOrTeamReader}}};
+      {{"GET", "/quarantine", kHelpDesk, kOrOwn}}};
   ScopedAddress address = OptionalAddress({"address", "Only that of this account", "[ADDRESS]"}, kAccount);
   std::vector<std::string> domains = Domains(kDomainsOption);
   std::string text = OptionalText({"text", "A part of the recipient, the sender or the subject", "--text TEXT"});
@@ -172,13 +172,13 @@ struct QuarantineList : Request {
 
 struct QuarantineShow : OfQuarantined {
   static constexpr Declaration kDeclaration{"quarantine.show", kReads, "Show a quarantined mail as text", &kPreview,
-      {{"GET", "/quarantine/{id}", kAdmin, kOrOwn | kOrTeamReader}}};
+      {{"GET", "/quarantine/{id}", kAdmin, kOrOwn}}};
 };
 
 struct QuarantineRelease : OfQuarantined {
   static constexpr Declaration kDeclaration{"quarantine.release", kChanges,
       "Deliver a quarantined mail to one of its recipients", &kReleased,
-      {{"POST", "/quarantine/{id}/release", kHelpDesk, kOrOwn | kOrTeamReader}}, {"{id} {address}"}};
+      {{"POST", "/quarantine/{id}/release", kHelpDesk, kOrOwn}}, {"{id} {address}"}};
 };
 
 struct QuarantineDelete : OfQuarantined {

@@ -48,7 +48,7 @@ struct MailboxVerify : OfFolderId {
 
 struct MailboxExpunge : OfFolderId {
   static constexpr Declaration kDeclaration{"mailbox.expunge", kChanges,
-      "Expunge a message that a restore or import has replaced", &kEmpty, {}, {.text = "{id}", .is_batch = true}};
+      "Expunge a damaged message that a restore has replaced", &kEmpty, {}, {.text = "{id}", .is_batch = true}};
   std::uint32_t uid = Count(Required("uid"), 0, UINT32_MAX);
 };
 

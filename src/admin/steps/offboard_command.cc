@@ -15,11 +15,9 @@
 #include "accounts/actor_role.h"
 #include "accounts/aliases.h"
 #include "accounts/lifecycle/offboarding.h"
-#include "accounts/login/login_state.h"
 #include "accounts/outbox.h"
 #include "accounts/profile.h"
 #include "admin/accounts/forward_search.h"
-#include "admin/console/rule_script.h"
 #include "admin/control/json_values.h"
 #include "admin/steps/guided_step.h"
 #include "async/deadline.h"
@@ -63,7 +61,7 @@ Task<Result<Succession>> ReadSuccession(const AccountParts* parts, const GuidedS
   Succession succession{.reply = request.reply, .cancels_meetings = request.cancel_meetings, .removes = request.remove};
   ASSIGN_OR_CO_RETURN(succession.hand_over_to, co_await FindColleague(parts, step, request.hand_over_to, true));
   ASSIGN_OR_CO_RETURN(succession.share_with, co_await FindColleague(parts, step, request.share_with, true));
-  // After a removal no copy stays, so the successor must be an account here.
+  // After a removal no copy stays, so a mistyped successor would lose the mail.
   ASSIGN_OR_CO_RETURN(succession.forward_to, co_await FindColleague(parts, step, request.forward_to, request.remove));
   ASSIGN_OR_CO_RETURN(succession.meetings_to, co_await FindColleague(parts, step, request.meetings_to, true));
   if (request.cancel_meetings && !succession.meetings_to.empty())
@@ -154,73 +152,20 @@ bool FollowsForward(const GuidedStep& step, const Succession& succession, std::s
 }
 
 // Only an alias outlives the account. The aliases that lead to it alone would be removed with it.
-Task<Result<>> ForwardAddresses(GuidedStep* step, const Succession* succession, bool is_dry_run) {
+Task<Result<>> ForwardAddresses(GuidedStep* step, const Succession* succession) {
   ASSIGN_OR_CO_RETURN(const json::object overview, co_await step->ReadOverview());
   std::vector<std::string> addresses = NamesIn(overview, "aliases");
   std::erase_if(addresses, [&](const std::string& alias) { return !FollowsForward(*step, *succession, alias); });
   const std::string& successor = succession->forward_to;
   if (!addresses.empty())
     step->Warn(fmt::format("mail to its aliases goes to {} too: {}", successor, accounts::NameSome(addresses)));
+  if (step->is_dry_run()) co_return Result<>();
   addresses.insert(addresses.begin(), step->account().address);
   for (const std::string& address : addresses) {
     json::object arguments{{"address", address}, {"targets", JsonTexts({successor})}, {"replace", true}};
-    if (is_dry_run) arguments["dry_run"] = true;
     CO_RETURN_IF_ERROR(co_await step->Ask({"alias.add", std::move(arguments)}));
   }
   co_return Result<>();
-}
-
-Task<Result<>> CheckSuccessor(const AccountParts* parts, GuidedStep* step, const Succession* succession) {
-  const std::string& successor = succession->forward_to;
-  CO_RETURN_IF_ERROR(co_await (succession->removes ? CheckReceivesMail(parts->site, successor)
-                                                   : parts->forwarding->CheckTarget(step->account(), successor)));
-  // The answer must not tell who is locked in another domain.
-  if (!step->MayName(successor)) co_return Result<>();
-  ASSIGN_OR_CO_RETURN(const bool is_read, co_await ForwardReachesReader(parts->site, parts->forwarding,
-                                                                        step->account().address, successor));
-  if (!is_read) {
-    co_return Error(Errc::kInvalid, fmt::format("nobody would read the mail, because {} is locked or leads only to "
-                                                "locked accounts or the leaver; choose another successor",
-                                                successor));
-  }
-  ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await ExpandTarget(parts->site, successor));
-  if (!expansion.restrictions.empty())
-    step->Warn(successor + " leads to a members-only list, which may refuse the forwarded mail");
-  co_return Result<>();
-}
-
-// A locked account may be meant as an archive, or be opened soon.
-Task<Result<>> WarnOfLockedColleagues(const AccountParts* parts, GuidedStep* step, const Succession* succession) {
-  for (const std::string& colleague : {succession->hand_over_to, succession->share_with, succession->meetings_to}) {
-    if (colleague.empty()) continue;
-    ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await parts->mail()->FindCredentials(colleague));
-    if (accounts::LoginState::Of(credentials.password_hash).is_locked)
-      step->Warn(colleague + " is locked, and cannot use what it gets until it is unlocked");
-  }
-  co_return Result<>();
-}
-
-Task<Result<>> WarnOfFullColleague(const AccountParts* parts, GuidedStep* step, std::string colleague) {
-  ASSIGN_OR_CO_RETURN(const store::Account to, co_await parts->users->FindAccount(colleague));
-  const store::QuotaLimits limits = store::LimitsOf(to.own_quota, parts->mail()->quota_rule().limits);
-  if (!store::HasRoom(to.usage, step->account().usage, limits))
-    step->Warn(fmt::format("the copy puts {} over quota, who then gets no mail until that is raised", colleague));
-  co_return Result<>();
-}
-
-// Before anything is changed, because a mistake that the run finds would leave the account locked and its mail with
-// nobody.
-Task<Result<>> CheckSuccession(const AccountParts* parts, GuidedStep* step, const Succession* succession) {
-  if (!succession->forward_to.empty()) {
-    CO_RETURN_IF_ERROR(co_await CheckSuccessor(parts, step, succession));
-    if (succession->removes) CO_RETURN_IF_ERROR(co_await ForwardAddresses(step, succession, /*is_dry_run=*/true));
-  }
-  if (!succession->reply.empty())
-    CO_RETURN_IF_ERROR(MakeRuleScript({{"vacation", json::object{{"enabled", true}, {"text", succession->reply}}}}));
-  // The run warns when the copy is complete, and knows by then what an earlier run had copied.
-  if (step->is_dry_run() && !succession->hand_over_to.empty())
-    CO_RETURN_IF_ERROR(co_await WarnOfFullColleague(parts, step, succession->hand_over_to));
-  co_return co_await WarnOfLockedColleagues(parts, step, succession);
 }
 
 Task<void> PassMailOn(GuidedStep* step, const Succession* succession) {
@@ -228,8 +173,7 @@ Task<void> PassMailOn(GuidedStep* step, const Succession* succession) {
     co_await step->Do({"share", {colleague}}, step->CallOf("acl.grant", {{"user", colleague}, {"rights", "read"}}));
   if (const std::string& successor = succession->forward_to; !successor.empty()) {
     if (succession->removes) {
-      Result<> forwarded;
-      if (!step->is_dry_run()) forwarded = co_await ForwardAddresses(step, succession, /*is_dry_run=*/false);
+      const Result<> forwarded = co_await ForwardAddresses(step, succession);
       step->Report({"forward", {successor}}, forwarded);
     } else {
       co_await step->Do({"forward", {successor}}, step->CallOf("forwarding.set", {{"to", JsonTexts({successor})}}));
@@ -303,6 +247,7 @@ Task<void> NameLostCollections(const AccountParts* parts, GuidedStep* step) {
 
 // The lock comes first: everything after it is safe to leave half done.
 Task<Result<>> EndLeaversAccess(const AccountParts* parts, GuidedStep* step) {
+  CO_RETURN_IF_ERROR(co_await step->ReadBefore());
   if (!step->is_dry_run()) CO_RETURN_IF_ERROR(co_await step->Ask(step->CallOf("user.lock")));
   step->Report({"lock"});
   Result<> marked;
@@ -364,8 +309,6 @@ Answer Offboard(const AccountParts* parts, const CommandTable* table, op::UserOf
   ASSIGN_OR_CO_RETURN(const Succession succession, co_await ReadSuccession(parts, &step, request));
   if (request.after.empty()) {
     CO_RETURN_IF_ERROR(co_await CheckMayLeave(parts, &step, succession.removes));
-    CO_RETURN_IF_ERROR(co_await step.ReadBefore());
-    CO_RETURN_IF_ERROR(co_await CheckSuccession(parts, &step, &succession));
     CO_RETURN_IF_ERROR(co_await EndLeaversAccess(parts, &step));
     co_await SettleMeetings(parts, &step, &succession);
     if (succession.removes) co_await NameLostCollections(parts, &step);

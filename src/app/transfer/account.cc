@@ -5,13 +5,10 @@
 
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
-#include <fmt/format.h>
 
-#include "admin/control/json_values.h"
 #include "app/cli/pages.h"
 #include "base/base64.h"
 #include "base/text.h"
-#include "mail/digest.h"
 #include "store/types.h"
 #include "transfer/special_folders.h"
 #include "transfer/text_pieces.h"
@@ -59,6 +56,13 @@ Result<std::uint64_t> AppendPageOfMails(TransferNode* node, const std::string& m
     if (row.is_object()) mails->push_back(ParseMail(row.get_object()));
   }
   return NumberOf(answer, "next");
+}
+
+Result<std::string> ReadPieceOfMail(TransferNode* node, const std::string& mailbox_id, std::uint32_t uid,
+                                    std::uint64_t offset) {
+  ASSIGN_OR_RETURN(const json::object answer,
+                   node->Call("mailbox.read", {{"id", mailbox_id}, {"uid", uid}, {"offset", offset}}));
+  return base::DecodeBase64(TextOf(answer, "base64"));
 }
 
 }  // namespace
@@ -196,44 +200,6 @@ Result<std::string> ReadMail(TransferNode* node, const std::string& mailbox_id, 
     bytes += piece;
   } while (bytes.size() < mail.size_bytes);
   return bytes;
-}
-
-Result<std::string> ReadPieceOfMail(TransferNode* node, const std::string& mailbox_id, std::uint32_t uid,
-                                    std::uint64_t offset) {
-  ASSIGN_OR_RETURN(const json::object answer,
-                   node->Call("mailbox.read", {{"id", mailbox_id}, {"uid", uid}, {"offset", offset}}));
-  return base::DecodeBase64(TextOf(answer, "base64"));
-}
-
-Result<> ReplaceMail(TransferNode* node, const std::string& mailbox_id, const TargetMail& mail, std::string bytes) {
-  // The node takes an origin only once, so a repeated call stores no second copy.
-  const json::object described{{"origin", transfer::HexOf(OriginOfReplacement(mailbox_id, mail.uid))},
-                               {"flags", admin::JsonTexts(mail.flags)},
-                               {"date", mail.date_us},
-                               {"size", bytes.size()}};
-  const json::object request{{"id", mailbox_id}, {"mails", json::array{described}}};
-  std::vector<std::string> pieces;
-  pieces.push_back(std::move(bytes));
-  for (BusyPauses pauses;;) {
-    ASSIGN_OR_RETURN(const json::object answer, node->CallWithBody("mailbox.import", request, pieces));
-    const std::vector<json::object> outcomes = RowsOf(answer, "mails");
-    if (outcomes.empty()) return Error(Errc::kUnsupported, "the node's response is invalid");
-    if (outcomes.front().contains("uid")) return ExpungeMail(node, mailbox_id, mail.uid);
-    const std::string code = TextOf(outcomes.front(), "code");
-    const bool is_of_mail = code == ToString(Errc::kInvalid) || code == ToString(Errc::kLimit);
-    if (code != ToString(Errc::kBusy))
-      return Error(is_of_mail ? Errc::kInvalid : Errc::kIo, TextOf(outcomes.front(), "error"));
-    RETURN_IF_ERROR(pauses.Pause());
-  }
-}
-
-transfer::Origin OriginOfReplacement(const std::string& mailbox_id, std::uint32_t uid) {
-  return mail::DigestOf(fmt::format("repaired {} {}", mailbox_id, uid));
-}
-
-Result<> ExpungeMail(TransferNode* node, const std::string& mailbox_id, std::uint32_t uid) {
-  RETURN_IF_ERROR(node->Call("mailbox.expunge", {{"id", mailbox_id}, {"uid", uid}}));
-  return {};
 }
 
 }  // namespace app

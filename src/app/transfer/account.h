@@ -72,16 +72,5 @@ base::Result<ReadMails> ReadSmallMails(TransferNode* node, const std::string& ma
                                        const std::vector<const transfer::TargetMail*>& mails);
 // All its bytes. Errors: kNotFound (expunged since), kCorrupt.
 base::Result<std::string> ReadMail(TransferNode* node, const std::string& mailbox_id, const transfer::TargetMail& mail);
-// Some of them, from `offset` on; none at the end.
-base::Result<std::string> ReadPieceOfMail(TransferNode* node, const std::string& mailbox_id, std::uint32_t uid,
-                                          std::uint64_t offset);
-
-// Stores `bytes` with the flags and the date of `mail`, and then expunges the mail with its UID. May be repeated.
-// Errors: kInvalid (the node refuses this one mail), kBusy, kIo, as of TransferNode::Call.
-base::Result<> ReplaceMail(TransferNode* node, const std::string& mailbox_id, const transfer::TargetMail& mail,
-                           std::string bytes);
-// Returns the origin under which ReplaceMail stores the replacement of this mail.
-transfer::Origin OriginOfReplacement(const std::string& mailbox_id, std::uint32_t uid);
-base::Result<> ExpungeMail(TransferNode* node, const std::string& mailbox_id, std::uint32_t uid);
 
 }  // namespace app

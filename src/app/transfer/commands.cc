@@ -23,7 +23,6 @@
 #include "transfer/maildir_source.h"
 #include "transfer/maildir_target.h"
 #include "transfer/mbox_target.h"
-#include "transfer/pst/pst_source.h"
 #include "transfer/sieve_folder.h"
 
 namespace app {
@@ -70,10 +69,6 @@ std::string SummaryOfImport(const ImportReport& report, bool is_dry_run) {
       fmt::format("{} {} ({}) of {}", is_dry_run ? dry_run_verb : "imported", base::Counted(report.imported, "mail"),
                   ReadableBytes(report.bytes), base::Counted(report.mailboxes, "mailbox"));
   if (report.scripts > 0) text += " and " + base::Counted(report.scripts, "Sieve script");
-  if (report.mended > 0) {
-    text += fmt::format("; {} {} of an earlier import", is_dry_run ? "would mend" : "mended",
-                        base::Counted(report.mended, "mail"));
-  }
   if (report.were_there > 0) text += fmt::format("; {} were there already", report.were_there);
   if (report.deleted > 0) {
     text += fmt::format("; {} were deleted or moved here since, and stay so without --deleted", report.deleted);
@@ -127,12 +122,16 @@ Result<> ImportMaildir(CommandCall* call) {
   return ImportFrom(call, &source, options);
 }
 
+void TellNotes(const CommandCall& call, const std::vector<std::string>& notes) {
+  for (const std::string& note : notes) call.invocation.Warn("posthorn: " + Printable(note) + "\n");
+}
+
 Result<> ImportFiles(CommandCall* call, transfer::FileSourceOptions files) {
   ImportOptions options = ImportOptionsGiven(*call);
   if (!options.mailboxes.empty()) files.mbox.mailbox = options.mailboxes.front();
   ASSIGN_OR_RETURN(auto source, transfer::FileSource::Open(std::move(files)));
   ASSIGN_OR_RETURN(ExportListing listing, ListOwnExport(source.MessageFiles(), call->Text("owner"), options.address));
-  for (const std::string& note : listing.notes) call->invocation.Warn("posthorn: " + Printable(note) + "\n");
+  TellNotes(*call, listing.notes);
   source.Follow(std::move(listing.messages));
   if (source.is_one_mailbox()) {
     if (options.mailboxes.size() > 1) return call->Misused("one file goes into one mailbox: give --mailbox once");
@@ -141,21 +140,12 @@ Result<> ImportFiles(CommandCall* call, transfer::FileSourceOptions files) {
   return ImportFrom(call, &source, options);
 }
 
-// Reading a PST file can take an hour, which a node that is down or a mistyped address would waste.
+// Unpacking can take an hour, which a node that is down or a mistyped address would waste.
 Result<> CheckTarget(CommandCall* call) {
   TransferParts parts{call};
   RETURN_IF_ERROR(parts.node.Open());
   if (!call->Flag("dry_run")) RETURN_IF_ERROR(ListAccount(&parts.node, ImportOptionsGiven(*call).address));
   return {};
-}
-
-Result<> ImportPst(CommandCall* call, const std::string& path) {
-  RETURN_IF_ERROR(CheckTarget(call));
-  ASSIGN_OR_RETURN(base::Descriptor spool, SpoolPstFile(path));
-  transfer::PstSource source(std::move(spool), path);
-  ImportOptions options = ImportOptionsGiven(*call);
-  options.mends_readpst = true;
-  return ImportFrom(call, &source, options);
 }
 
 Result<> ImportMbox(CommandCall* call) {
@@ -164,7 +154,13 @@ Result<> ImportMbox(CommandCall* call) {
   transfer::MboxSourceOptions mbox{.path = call->Text("path"), .uidl_format = *format};
   if (call->Text("quoting") == "mboxo") mbox.quoting = transfer::MboxQuoting::kMboxo;
   if (call->Text("quoting") == "none") mbox.quoting = transfer::MboxQuoting::kNone;
-  return IsPstFile(mbox.path) ? ImportPst(call, mbox.path) : ImportFiles(call, {.mbox = std::move(mbox)});
+  if (!IsPstFile(mbox.path)) return ImportFiles(call, {.mbox = std::move(mbox)});
+  RETURN_IF_ERROR(CheckTarget(call));
+  UnpackedPst unpacked;
+  ASSIGN_OR_RETURN(const std::vector<std::string> notes, unpacked.Fill(mbox.path));
+  TellNotes(*call, notes);
+  std::string pst = std::exchange(mbox.path, unpacked.folder());
+  return ImportFiles(call, {.mbox = std::move(mbox), .pst = std::move(pst)});
 }
 
 Result<std::string> ImapPassword(const CommandCall& call, const std::string& user) {

@@ -81,8 +81,7 @@ json::object ToJson(const ImportReport& report) {
       {"mailboxes", report.mailboxes},   {"imported", report.imported},         {"bytes", report.bytes},
       {"were_there", report.were_there}, {"deleted", report.deleted},           {"flags_changed", report.flags_changed},
       {"flags_kept", report.flags_kept}, {"new_uids", report.new_uids},         {"sieve_scripts", report.scripts},
-      {"failed", report.failed},         {"learned_spam", report.learned.spam}, {"learned_good", report.learned.good},
-      {"mended", report.mended}};
+      {"failed", report.failed},         {"learned_spam", report.learned.spam}, {"learned_good", report.learned.good}};
 }
 
 Result<ImportReport> ImportRun::Run() {
@@ -95,7 +94,6 @@ Result<ImportReport> ImportRun::Run() {
   RETURN_IF_ERROR(Place(*account, &folders));
   if (options_.teaches_filter && !restores_ && !options_.is_dry_run) lessons_.emplace(*account, folders);
   ASSIGN_OR_RETURN(Prepared prepared, PrepareAll(*account, std::move(folders)));
-  if (options_.mends_readpst) RETURN_IF_ERROR(Mend(*account, prepared));
   for (auto& [folder, target] : prepared) RETURN_IF_ERROR(ImportFolder(folder, std::move(target)));
   if (!account->mailboxes.empty()) RETURN_IF_ERROR(CountMailsHere());
   if (lessons_) TeachFilter();
@@ -220,15 +218,6 @@ Result<ImportRun::Prepared> ImportRun::PrepareAll(const AccountListing& account,
     prepared.emplace_back(folder, *std::move(target));
   }
   return prepared;
-}
-
-Result<> ImportRun::Mend(const AccountListing& account, const Prepared& prepared) {
-  std::vector<ReadpstMending::Folder> folders;
-  for (const auto& [folder, target] : prepared) folders.push_back({&folder, target ? target->id : ""});
-  ASSIGN_OR_RETURN(const std::vector<std::string> refusals,
-                   mending_.emplace(node_, source_, &report_, options_.is_dry_run).Run(account, folders));
-  for (const std::string& refusal : refusals) Failed(refusal);
-  return {};
 }
 
 Result<> ImportRun::KeepChosen(std::vector<SourceFolder>* folders) const {

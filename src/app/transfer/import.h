@@ -15,7 +15,6 @@
 #include "app/transfer/import_report.h"
 #include "app/transfer/node.h"
 #include "app/transfer/progress.h"
-#include "app/transfer/readpst_mending.h"
 #include "app/transfer/sorting.h"
 #include "app/transfer/training.h"
 #include "base/result.h"
@@ -34,7 +33,6 @@ struct ImportOptions {
   bool is_own_backup = false;          // The source is of this very account, whatever its export id says.
   bool skips_lost_uids = false;        // The account has replaced the source's, which may have given more UIDs.
   bool is_dry_run = false;
-  bool mends_readpst = false;         // The source is a PST file, which readpst may have read for an earlier import.
   bool teaches_filter = false;        // From the newly imported mail, unless the run restores.
   std::set<std::string> withdrawn{};  // The delivered copies of the messages with these mail ids are left out.
   // The source is a running server. A repeated run gives new UIDs to a folder that cannot keep its own, and goes on.
@@ -72,7 +70,6 @@ class ImportRun {
   base::Result<> KeepChosen(Folders* folders) const;
   void FollowRenames(const AccountListing& account, Folders* folders);
   base::Result<Prepared> PrepareAll(const AccountListing& account, Folders folders);
-  base::Result<> Mend(const AccountListing& account, const Prepared& prepared);
   bool SkipsLostUids() const;
   base::Result<Target> Prepare(const transfer::SourceFolder& folder);
   base::Result<> ImportFolder(const transfer::SourceFolder& folder, std::optional<Target> target);
@@ -91,7 +88,6 @@ class ImportRun {
   Listener tell_;
   bool restores_ = false;
   std::optional<MailSorter> sorter_;
-  std::optional<ReadpstMending> mending_;
   std::optional<ImportLessons> lessons_;  // Nothing: the filter does not learn from this run.
   ImportReport report_;
 };

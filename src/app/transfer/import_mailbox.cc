@@ -1,6 +1,8 @@
 #include "app/transfer/import_mailbox.h"
 
 #include <algorithm>
+#include <chrono>
+#include <thread>
 #include <utility>
 
 #include <boost/json/array.hpp>
@@ -25,6 +27,10 @@ namespace {
 
 constexpr std::size_t kFlagsAtOnce = 500;
 constexpr std::size_t kRequestBytesMax = 48u << 10;  // The node takes 64 KiB a line.
+constexpr std::chrono::milliseconds kBusyPause{500};
+// A busy node is asked again until the pauses add up to this. The time in the calls does not count, because there the
+// node waits for its packing, and only while that makes progress.
+constexpr std::chrono::seconds kBusyMax{120};
 
 json::object DescribeFlags(const SourceMail& mail) {
   json::array flags;
@@ -56,20 +62,15 @@ Result<transfer::SortedMails> ImportRun::Mailbox::Sort(std::vector<SourceMail>* 
     if (!made) return Failure(std::move(made).error());
     target_ = *std::move(made);
   }
-  const auto is_mended = [this](const SourceMail* mail) {
-    return run_->mending_ && run_->mending_->Take(*folder_, *mail);
-  };
   if (!target_) {
     transfer::SortedMails sorted;
     for (const SourceMail& mail : *mails) sorted.missing.push_back(&mail);
-    std::erase_if(sorted.missing, is_mended);
     return sorted;
   }
   if (run_->lessons_) run_->lessons_->BeginFolder(folder_->mailbox, target_->id);
   auto sorted = run_->sorter_->Sort(*folder_, *target_, mails, &run_->report_);
   if (!sorted) return Failure(std::move(sorted).error());
-  std::erase_if(sorted->missing, is_mended);
-  // For a backup, the sorter has already looked for equal mails in all mailboxes.
+  // A backup knows its mail by the dates too, so an equal mail with another date is another one.
   if (!run_->options_.is_backup)
     sorted->mailbox = store::MailboxId(base::ParseNumber<std::uint64_t>(target_->id).value_or(0));
   return sorted;
@@ -115,11 +116,14 @@ Result<std::vector<Result<>>> ImportRun::Mailbox::Store(transfer::MailBatch batc
     run_->report_.deleted += 1;
     run_->Tell(fmt::format("{}: it is left out, because an administrator has withdrawn it", batch.mails[i]->place));
   }
-  BusyPauses pauses;
+  std::chrono::milliseconds paused{0};
   while (!open.empty()) {
     if (Result<> sent = Send(&batch, &open, &outcomes); !sent) return Failure(std::move(sent).error());
     if (open.empty() || outcomes[open.front()]) continue;
-    if (Result<> paused = pauses.Pause(); !paused) return Failure(std::move(paused).error());
+    if (paused >= kBusyMax)
+      return Failure({Errc::kBusy, "the node has been too busy for too long; run the same command again later"});
+    std::this_thread::sleep_for(kBusyPause);
+    paused += kBusyPause;
   }
   if (!batch.keeps_uids) run_->report_.new_uids += std::ranges::count(outcomes, true, &Result<>::has_value);
   return outcomes;

@@ -13,7 +13,6 @@ struct ImportReport {
   std::uint64_t mailboxes = 0;
   std::uint64_t imported = 0;
   std::uint64_t bytes = 0;
-  std::uint64_t mended = 0;         // They have replaced what readpst made of them in an earlier import.
   std::uint64_t were_there = 0;     // Imported by an earlier run, come another way, or never gone.
   std::uint64_t deleted = 0;        // Not imported again, since they were deleted or withdrawn here.
   std::uint64_t flags_changed = 0;  // Of those: they got the flags that they have at the source now.

@@ -1,7 +1,5 @@
 #include "app/transfer/node.h"
 
-#include <thread>
-
 namespace app {
 
 namespace json = boost::json;
@@ -28,16 +26,6 @@ Result<json::object> TransferNode::CallWithBody(std::string_view command, const 
   if (answer || answer.error().code() != Errc::kClosed) return answer;
   RETURN_IF_ERROR(Open());
   return call();
-}
-
-Result<> BusyPauses::Pause() {
-  constexpr std::chrono::milliseconds kPause{500};
-  constexpr std::chrono::seconds kPausedMax{120};
-  if (paused_ >= kPausedMax)
-    return base::Error(Errc::kBusy, "the node has been too busy for too long; run the same command again later");
-  std::this_thread::sleep_for(kPause);
-  paused_ += kPause;
-  return {};
 }
 
 }  // namespace app

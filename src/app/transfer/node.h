@@ -1,7 +1,6 @@
 // TransferNode: the node that an import or export speaks with, over as many connections as it takes.
 #pragma once
 
-#include <chrono>
 #include <functional>
 #include <optional>
 #include <string>
@@ -34,17 +33,6 @@ class TransferNode {
  private:
   Connect connect_;
   std::optional<admin::ControlClient> client_;
-};
-
-// The pauses before a busy node is asked again for the same mails. The time in the calls does not count, because there
-// the node waits for its packing, and only while that makes progress. Thread: one.
-class BusyPauses {
- public:
-  // Blocks for a moment. Errors: kBusy (the pauses have added up to two minutes).
-  base::Result<> Pause();
-
- private:
-  std::chrono::milliseconds paused_{0};
 };
 
 }  // namespace app

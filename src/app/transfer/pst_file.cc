@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <cstdlib>
 #include <filesystem>
-#include <optional>
 #include <string_view>
 
 #include <fcntl.h>
@@ -18,12 +17,11 @@
 #include "app/cli/text.h"
 #include "base/descriptor.h"
 #include "base/text.h"
-#include "base/write_all.h"
 #include "filter/decoder/protocol.h"
 #include "filter/decoder/sandbox.h"
 #include "mail/ascii.h"
 #include "transfer/files.h"
-#include "transfer/pst/pst_reader.h"
+#include "transfer/readpst_output.h"
 #include "transfer/saved_files.h"
 
 namespace app {
@@ -31,24 +29,12 @@ namespace {
 
 constexpr std::size_t kPstHeaderBytes = 512;
 constexpr std::size_t kUnpackedFileBytesMax = 2ull << 30;
-constexpr std::size_t kPstReaderMemoryBytesMax = 8ull << 30;
+constexpr std::size_t kReadpstMemoryBytesMax = 8ull << 30;
 constexpr std::size_t kReadpstOutputBytesMax = 64u << 20;
-constexpr int kExitNotWritten = 2;
 constexpr std::string_view kElsewhere = "unpack the PST file; TMPDIR names another folder for that";
 
-struct OpenPst {
-  base::Descriptor file;
-  std::uint64_t size_bytes = 0;
-
-  // Far more than a reader needs: the limit only ends a loop in a damaged file.
-  std::chrono::seconds cpu_time_max() const { return std::chrono::seconds(60 + (size_bytes >> 20)); }
-};
-
-base::Result<OpenPst> OpenWholePst(const std::string& path);
-std::string PstScratchParent();
-std::optional<std::string> WritePstSpool(std::string_view file);
 [[noreturn]] void RemoveWhenClosed(int pipe, const std::filesystem::path& folder) noexcept;
-base::Error NoRoomToUnpack(std::uint64_t pst_bytes);
+base::Error NoRoomToUnpack(const std::string& folder, std::uint64_t pst_bytes);
 base::Result<std::string> FindReadpst();
 base::Result<std::uint64_t> SizeOfWholePst(int file);
 base::Error FailureOfReadpst(const filter::decoder::Sandbox::Exit& exit, std::string_view output);
@@ -61,64 +47,47 @@ bool IsPstFile(const std::string& path) {
   return transfer::KindOfFile("", beginning).kind == transfer::FileKind::kPst;
 }
 
-base::Result<base::Descriptor> SpoolPstFile(const std::string& path) {
-  using filter::decoder::Sandbox;
-  ASSIGN_OR_RETURN(const OpenPst pst, OpenWholePst(path));
-  std::string name = PstScratchParent() + "/posthorn-pst-XXXXXX";
-  base::Descriptor spool(::mkostemp(name.data(), O_CLOEXEC));
-  if (!spool.is_open()) return base::ErrnoError("make a file in " + PstScratchParent(), errno).In(kElsewhere);
-  ::unlink(name.c_str());
-  // The node may live on the same file system, so some of the room stays free.
-  std::error_code failed;
-  const std::uint64_t room_bytes = std::filesystem::space(PstScratchParent(), failed).available / 8 * 7;
-  if (room_bytes < pst.size_bytes) return NoRoomToUnpack(pst.size_bytes);
-  ASSIGN_OR_RETURN(const Sandbox sandbox, Sandbox::Make());
-  auto exit =
-      sandbox.Call(WritePstSpool, {.input = pst.file.get(), .output = spool.get(), .output_bytes_max = room_bytes},
-                   pst.cpu_time_max(), kPstReaderMemoryBytesMax);
-  if (!exit) return std::move(exit).error().In("read " + path);
-  if (exit->signal == SIGXFSZ || exit->code == kExitNotWritten) return NoRoomToUnpack(pst.size_bytes);
-  if (exit->signal == 0 && exit->code == 0) return spool;
-  const std::string how =
-      exit->signal != 0 ? fmt::format(": its reader crashed or exceeded a limit (signal {})", exit->signal) : "";
-  return base::Error(base::Errc::kCorrupt,
-                     fmt::format("{} is damaged{}; repair the file with Outlook's scanpst.exe", path, how));
-}
-
-UnpackedPst::UnpackedPst() : scratch_(PstScratchParent()) {}
+// /tmp is often in memory.
+UnpackedPst::UnpackedPst() : scratch_(std::getenv("TMPDIR") != nullptr ? std::getenv("TMPDIR") : "/var/tmp") {}
 
 UnpackedPst::~UnpackedPst() {
   lifeline_ = base::Descriptor();
   if (cleaner_ > 0) TEMP_FAILURE_RETRY(::waitpid(cleaner_, nullptr, 0));
 }
 
-base::Result<> UnpackedPst::Fill(const std::string& path) {
+base::Result<std::vector<std::string>> UnpackedPst::Fill(const std::string& path, Items items) {
   using filter::decoder::Sandbox;
   ASSIGN_OR_RETURN(const std::string program, FindReadpst());
-  ASSIGN_OR_RETURN(const OpenPst pst, OpenWholePst(path));
+  const base::Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file.is_open()) return base::ErrnoError("open " + path, errno);
+  base::Result<std::uint64_t> size_bytes = SizeOfWholePst(file.get());
+  if (!size_bytes) return std::move(size_bytes).error().In(path);
   if (::mkdir(folder().c_str(), 0700) != 0) return base::ErrnoError("make " + folder(), errno).In(kElsewhere);
   // The node may live on the same file system, so this is not left to be found out by filling it.
-  if (std::error_code failed; std::filesystem::space(folder(), failed).available < pst.size_bytes) {
-    return NoRoomToUnpack(pst.size_bytes);
+  if (std::error_code failed; std::filesystem::space(folder(), failed).available < *size_bytes) {
+    return NoRoomToUnpack(folder(), *size_bytes);
   }
   RETURN_IF_ERROR(StartCleaner());
   ASSIGN_OR_RETURN(const base::Descriptor output, filter::decoder::MakeMemoryFile());
-  // -tac: only appointments and contacts. -e: a file for each. -8: UTF-8. -j 0: no processes of its own.
-  auto exit =
-      Sandbox::Unpack({program, "-tac", "-e", "-8", "-j", "0", "-o", folder(), "--", path},
-                      {.input = pst.file.get(), .output = output.get(), .output_bytes_max = kUnpackedFileBytesMax},
-                      {path, folder(), pst.cpu_time_max(), kPstReaderMemoryBytesMax});
+  // Far more than it needs: the limit only ends a loop in a damaged file.
+  const std::chrono::seconds cpu_time_max(60 + (*size_bytes >> 20));
+  // -D: with Deleted Items. -e: a file for each mail, with its attachments. -8: UTF-8. -j 0: no processes of its own.
+  // -tac: only appointments and contacts.
+  const char* const choice = items == Items::kAll ? "-D" : "-tac";
+  auto exit = Sandbox::Unpack({program, choice, "-e", "-8", "-j", "0", "-o", folder(), "--", path},
+                              {.input = file.get(), .output = output.get(), .output_bytes_max = kUnpackedFileBytesMax},
+                              {path, folder(), cpu_time_max, kReadpstMemoryBytesMax});
   if (!exit) return std::move(exit).error().In("run readpst");
-  // readpst does not check its writes, and would leave files cut off without a word.
+  // readpst does not check its writes, and would leave mails cut off without a word.
   const std::string probe = folder() + "/.room";
   if (base::Result<> room = transfer::ReplaceFile(probe, std::string(1u << 20, 'x')); !room) {
-    if (room.error().code() == base::Errc::kNoSpace) return NoRoomToUnpack(pst.size_bytes);
+    if (room.error().code() == base::Errc::kNoSpace) return NoRoomToUnpack(folder(), *size_bytes);
     return std::move(room).error().In(kElsewhere);
   }
   ::unlink(probe.c_str());
   ASSIGN_OR_RETURN(const std::string said, filter::decoder::ReadMemoryFile(output.get(), kReadpstOutputBytesMax));
   if (exit->code != 0 || exit->signal != 0) return FailureOfReadpst(*exit, said).In(path);
-  return {};
+  return transfer::SkippedByReadpst(said);
 }
 
 // A signal handler could not remove a tree, and would not run after SIGKILL.
@@ -134,28 +103,6 @@ base::Result<> UnpackedPst::StartCleaner() {
 }
 
 namespace {
-
-base::Result<OpenPst> OpenWholePst(const std::string& path) {
-  base::Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file.is_open()) return base::ErrnoError("open " + path, errno);
-  base::Result<std::uint64_t> size_bytes = SizeOfWholePst(file.get());
-  if (!size_bytes) return std::move(size_bytes).error().In(path);
-  return OpenPst{std::move(file), *size_bytes};
-}
-
-// /tmp is often in memory.
-std::string PstScratchParent() {
-  const char* const given = std::getenv("TMPDIR");
-  return given != nullptr && *given != '\0' ? given : "/var/tmp";
-}
-
-// Runs in the sandbox. The spool would not fit into memory, so each item is written at once.
-std::optional<std::string> WritePstSpool(std::string_view file) {
-  const bool is_read = transfer::ReadPstItems(file, [](const transfer::PstItem& item) {
-    if (base::WriteAll(STDOUT_FILENO, transfer::SpoolPstItem(item)) != 0) ::_exit(kExitNotWritten);
-  });
-  return is_read ? std::optional(std::string()) : std::nullopt;
-}
 
 void RemoveWhenClosed(int pipe, const std::filesystem::path& folder) noexcept {
   constexpr int kAttemptsMax = 10;
@@ -177,11 +124,12 @@ void RemoveWhenClosed(int pipe, const std::filesystem::path& folder) noexcept {
   ::_exit(0);
 }
 
-base::Error NoRoomToUnpack(std::uint64_t pst_bytes) {
-  return {base::Errc::kNoSpace,
-          fmt::format("{} has no room to unpack the PST file, which takes about {}; free up space there, or set TMPDIR "
-                      "to another folder",
-                      PstScratchParent(), ReadableBytes(2 * pst_bytes))};
+base::Error NoRoomToUnpack(const std::string& folder, std::uint64_t pst_bytes) {
+  return {
+      base::Errc::kNoSpace,
+      fmt::format("{} has no room to unpack the PST file, which takes about {}; free up space there, or set TMPDIR "
+                  "to another folder",
+                  std::filesystem::path(folder).parent_path().parent_path().string(), ReadableBytes(2 * pst_bytes))};
 }
 
 base::Result<std::string> FindReadpst() {
@@ -193,7 +141,7 @@ base::Result<std::string> FindReadpst() {
   return base::Error(base::Errc::kNotFound, "a PST file needs the program readpst; install the package pst-utils");
 }
 
-// The header has the size of the file ([MS-PST] §2.2.2.5, ibFileEof). A reader would pass over what is missing.
+// The header has the size of the file ([MS-PST] §2.2.2.5, ibFileEof). readpst would pass over what is missing.
 base::Result<std::uint64_t> SizeOfWholePst(int file) {
   constexpr std::size_t kVersionAt = 10;
   constexpr unsigned char kFirstUnicodeVersion = 21;

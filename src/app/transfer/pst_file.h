@@ -1,8 +1,8 @@
-// Outlook's PST files, which only confined processes read: libpff their mail, and readpst their calendars and contacts.
-// docs/decisions/0160-pst-files.md
+// Outlook's PST files, which a confined readpst unpacks into .eml, .ics and .vcf files. docs/decisions/0160-readpst.md
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include <sys/types.h>
 
@@ -15,22 +15,20 @@ namespace app {
 // By its first bytes.
 bool IsPstFile(const std::string& path);
 
-// Returns a file without a name in $TMPDIR or /var/tmp, which has the items for a transfer::PstSource. Forks, so the
-// process has only one thread. Errors: kUnsupported (the reader cannot be confined), kCorrupt, kNoSpace, kIo.
-base::Result<base::Descriptor> SpoolPstFile(const std::string& path);
-
-// The events and contacts as .ics and .vcf files, in a private folder below $TMPDIR or /var/tmp. The folder goes with
-// the object, or with the process however that ends.
+// A private folder below $TMPDIR or /var/tmp, which goes with the object, or with the process however that ends.
 // Thread: forks, so the process has only one.
 class UnpackedPst {
  public:
+  enum class Items : bool { kAll, kCalendarsAndContacts };
+
   UnpackedPst();
   ~UnpackedPst();
   UnpackedPst(const UnpackedPst&) = delete;
   UnpackedPst& operator=(const UnpackedPst&) = delete;
 
-  // Errors: kNotFound (readpst is missing), kUnsupported (it cannot be confined), kCorrupt, kNoSpace, kIo.
-  base::Result<> Fill(const std::string& path);
+  // Returns a sentence for each folder with items that readpst has left out. Errors: kNotFound (readpst is missing),
+  // kUnsupported (it cannot be confined), kCorrupt, kNoSpace, kIo.
+  base::Result<std::vector<std::string>> Fill(const std::string& path, Items items = Items::kAll);
   const std::string& folder() const { return scratch_.path(); }
 
  private:

@@ -159,7 +159,7 @@ async::Task<void> LocalCourier::DeliverAlike(LocalClaim claim, std::vector<queue
       continue;
     }
     const bool is_sent_copy = claim.envelope.recipients[recipient].role == mail::Role::kTeamSentCopy;
-    Stop stop = is_sent_copy ? Stop{recipient, address, PrefixOfSentCopy(claim.envelope.auth_account)}
+    Stop stop = is_sent_copy ? Stop{recipient, address, {}}
                              : Stop{recipient, AccountOf(address), PrefixFor(claim, recipient, address)};
     if (const auto record = claim.records.find(recipient); record != claim.records.end()) stop.prefix += record->second;
     if (MayHaveNewOwner(mailboxes_->site_table(), claim, recipient) && !co_await FollowOwner(&claim, &stop, outcomes))

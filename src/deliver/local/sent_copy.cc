@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/printable.h"
 #include "mailboxes/ensure_folder.h"
 #include "store/sharing/user_view.h"
 
@@ -15,7 +14,7 @@ async::Task<base::Result<store::MailboxId>> OpenSentFolder(gateway::Client* mail
   ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await mail->ListMailboxes(team));
   const auto sent = std::ranges::find(folders, store::SpecialUse::kSent, &store::Mailbox::use);
   if (sent != folders.end()) co_return sent->id;
-  ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(mail, team, "Sent"));
+  ASSIGN_OR_CO_RETURN(const auto ensured, co_await mailboxes::EnsureFolder(mail, team, "Sent", {.subscribes = false}));
   co_return ensured.mailbox.id;
 }
 
@@ -28,10 +27,6 @@ async::Task<base::Result<store::Filing>> FilingOfSentCopy(gateway::Client* mail,
   filing.copies.push_back({sent, {.keywords = {store::UserView(member).seen_mark()}}});
   filing.script_revision = account.script_revision;
   co_return filing;
-}
-
-std::string PrefixOfSentCopy(std::string_view member) {
-  return member.empty() ? std::string() : "Sender: <" + base::ReplaceUnprintable(member, "?") + ">\r\n";
 }
 
 }  // namespace deliver

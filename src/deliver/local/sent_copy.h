@@ -2,7 +2,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "async/asio.h"
 #include "base/result.h"
@@ -13,8 +12,5 @@ namespace deliver {
 // Into the team's Sent folder, which is made if it is missing, and as read for the member. No script runs on it. The
 // result has no delivery yet. Errors: kNotFound (the team is gone), and those that pass.
 async::Task<base::Result<store::Filing>> FilingOfSentCopy(gateway::Client* mail, std::string team, std::string member);
-
-// Returns the Sender field that tells the team which member has written the mail. The recipients do not get it.
-std::string PrefixOfSentCopy(std::string_view member);
 
 }  // namespace deliver

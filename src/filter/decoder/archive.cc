@@ -25,20 +25,42 @@ ArchivedFile ZippedFile(std::string_view name, std::uint16_t flags, std::uint16_
   return {.name = name, .is_encrypted = (flags & kIsEncrypted) != 0, .is_deflated = method == kDeflate};
 }
 
+struct DirectoryEntry {
+  ArchivedFile file;
+  std::uint32_t offset = 0;  // Of its local header.
+  std::uint32_t packed_bytes = 0;
+};
+
 // APPNOTE.TXT 4.3.12, "Central directory structure".
-std::optional<ArchivedFile> TakeDirectoryEntry(base::Decoder* in) {
+std::optional<DirectoryEntry> TakeDirectoryEntry(base::Decoder* in) {
   if (in->Raw(4) != kZipDirectoryEntry) return std::nullopt;
   in->Raw(4);  // Versions.
   const std::uint16_t flags = in->U16();
   const std::uint16_t method = in->U16();
-  in->Raw(16);  // Time, checksum and sizes.
+  in->Raw(8);  // Time and checksum.
+  const std::uint32_t packed_bytes = in->U32();
+  in->U32();
   const std::uint16_t name_bytes = in->U16();
   const std::uint16_t extra_bytes = in->U16();
   const std::uint16_t comment_bytes = in->U16();
-  in->Raw(12);  // Disk, attributes and offset.
+  in->Raw(8);  // Disk and attributes.
+  const std::uint32_t offset = in->U32();
   const ArchivedFile file = ZippedFile(in->Raw(name_bytes), flags, method);
   in->Raw(extra_bytes + comment_bytes);
-  return in->ok() ? std::optional(file) : std::nullopt;
+  if (!in->ok()) return std::nullopt;
+  return DirectoryEntry{.file = file, .offset = offset, .packed_bytes = packed_bytes};
+}
+
+std::optional<ArchivedFile> FindFileOfEntry(const DirectoryEntry& entry, std::string_view archive) {
+  base::Decoder local(archive);
+  local.Raw(entry.offset);
+  if (!local.Raw(26).starts_with(kZipFile)) return std::nullopt;
+  const std::uint16_t local_name_bytes = local.U16();
+  local.Raw(local_name_bytes + local.U16());
+  ArchivedFile file = entry.file;
+  // ZIP64 has 0xffffffff for the size here, but deflated data marks its own end.
+  file.packed = local.Rest().substr(0, entry.packed_bytes);
+  return local.ok() ? std::optional(file) : std::nullopt;
 }
 
 // APPNOTE.TXT 4.3.7, "Local file header".
@@ -164,6 +186,26 @@ std::optional<Archive> ReadArchive(std::string_view bytes) {
 }
 
 // APPNOTE.TXT 4.3.16, "End of central directory record".
+std::optional<Archive> ReadZipDirectory(std::string_view bytes) {
+  const std::size_t end = bytes.rfind(kZipEnd);
+  if (end == std::string_view::npos) return std::nullopt;
+  base::Decoder record(bytes.substr(end));
+  record.Raw(10);  // Signature and disks.
+  const std::uint16_t count = record.U16();
+  record.U32();  // Size.
+  base::Decoder directory(bytes);
+  directory.Raw(record.U32());
+  if (!record.ok()) return std::nullopt;
+  Archive archive;
+  while (archive.files.size() < count) {
+    const std::optional<DirectoryEntry> entry = TakeDirectoryEntry(&directory);
+    const std::optional<ArchivedFile> file = entry ? FindFileOfEntry(*entry, bytes) : std::nullopt;
+    if (!file) return std::nullopt;
+    archive.files.push_back(*file);
+  }
+  return archive;
+}
+
 Archive ReadZipEnding(std::string_view ending) {
   // APPNOTE.TXT 4.3.14 and 4.3.15: the two records of ZIP64 lie between the directory and the last record.
   constexpr std::size_t kZip64Bytes = 56 + 20;
@@ -179,9 +221,9 @@ Archive ReadZipEnding(std::string_view ending) {
   if (begin >= end) return archive;
   base::Decoder directory(ending.substr(begin, end - begin));
   while (directory.remaining() > 0) {
-    const std::optional<ArchivedFile> file = TakeDirectoryEntry(&directory);
-    if (!file) return archive;
-    archive.files.push_back(*file);
+    const std::optional<DirectoryEntry> entry = TakeDirectoryEntry(&directory);
+    if (!entry) return archive;
+    archive.files.push_back(entry->file);
   }
   archive.hides_names = end - begin != directory_bytes;
   return archive;

@@ -26,6 +26,10 @@ struct Archive {
 // solid archives of RAR 4, and does not tell that a file of RAR 5 has a password.
 std::optional<Archive> ReadArchive(std::string_view bytes);
 
+// All files of a whole ZIP archive, by the directory at its end. Nothing: that is missing or damaged. Views into
+// `bytes`, which may overlap. Linear.
+std::optional<Archive> ReadZipDirectory(std::string_view bytes);
+
 // The files that the last bytes of a ZIP archive list, without their `packed` bytes. Of a directory that is longer than
 // `ending`, these are the last ones, and `hides_names` is set, as it is without a directory. Views into `ending`.
 // Linear.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <memory>
 #include <set>
 #include <utility>
 #include <vector>
@@ -9,7 +10,6 @@
 #include <archive.h>
 #include <archive_entry.h>
 
-#include "filter/decoder/archive_reader.h"
 #include "filter/decoder/program_bytes.h"
 #include "mail/mime/file_name.h"
 #include "mail/wrappers/unpacking_visitor.h"
@@ -30,8 +30,44 @@ constexpr std::string_view kMagicOf7z = "7z\xbc\xaf\x27\x1c";
 constexpr std::size_t kSniffed7zBytesMax = 8u << 20;
 constexpr auto kUnlistableEndings = std::to_array<std::string_view>({"ace", "arj", "cpio", "rar", "swm", "wim", "xar"});
 
+using ArchiveReader = std::unique_ptr<::archive, int (*)(::archive*)>;
+
+// archive_read_support_filter_all() would start external programs for some streams.
+ArchiveReader MakeArchiveReader() {
+  ArchiveReader reader(archive_read_new(), archive_read_free);
+  for (const auto enable :
+       {archive_read_support_filter_gzip, archive_read_support_filter_bzip2, archive_read_support_filter_xz,
+        archive_read_support_filter_zstd, archive_read_support_filter_compress, archive_read_support_format_7zip,
+        archive_read_support_format_rar, archive_read_support_format_rar5, archive_read_support_format_tar,
+        archive_read_support_format_lha, archive_read_support_format_zip, archive_read_support_format_raw,
+        archive_read_support_format_empty})
+    enable(reader.get());
+  return reader;
+}
+
+// A name in a legacy charset has no UTF-8 form, but its ending is still ASCII.
+std::string NameOfEntry(archive_entry* entry) {
+  const char* name = archive_entry_pathname_utf8(entry);
+  if (name == nullptr) name = archive_entry_pathname(entry);
+  const std::string text = name == nullptr ? "" : name;
+  return text.starts_with("./") ? text.substr(2) : text;
+}
+
 std::string FolderOf(const std::string& path) {
   return path.substr(0, path.rfind('/') + 1);
+}
+
+// Appends bytes of the present entry until that ends or `bytes` has `size_max`. Returns false if they are unreadable.
+bool ReadBytesOfEntry(::archive* reader, std::size_t size_max, std::string* bytes) {
+  constexpr std::size_t kStepBytes = 64u << 10;
+  while (bytes->size() < size_max) {
+    const std::size_t size = bytes->size();
+    bytes->resize(std::min(size + kStepBytes, size_max));
+    const la_ssize_t added = archive_read_data(reader, bytes->data() + size, bytes->size() - size);
+    bytes->resize(size + static_cast<std::size_t>(std::max<la_ssize_t>(added, 0)));
+    if (added <= 0) return added == 0;
+  }
+  return true;
 }
 
 bool HasArchiveBytes(std::string_view beginning) {

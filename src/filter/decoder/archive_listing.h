@@ -1,4 +1,4 @@
-// The files in an archive or a saved mail, with those of the archives in it.
+// The files in an archive or a saved mail, with those of the archives in it. The one place that calls libarchive.
 #pragma once
 
 #include <optional>

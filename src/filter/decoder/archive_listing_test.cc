@@ -4,20 +4,34 @@
 #include <vector>
 
 #include <archive.h>
+#include <archive_entry.h>
 #include <gtest/gtest.h>
 
 #include "base/base64.h"
-#include "filter/decoder/archive_testing.h"
 
 namespace filter::decoder {
 namespace {
 
 std::string PackedBy(int format, int filter, const std::vector<std::string>& names,
                      const std::string& content = "text") {
-  std::vector<PackedFile> files;
-  files.reserve(names.size());
-  for (const std::string& name : names) files.push_back({name, content});
-  return PackFiles(format, filter, files);
+  std::string bytes(1u << 20, '\0');
+  std::size_t size = 0;
+  ::archive* const writer = archive_write_new();
+  archive_write_set_format(writer, format);
+  archive_write_add_filter(writer, filter);
+  archive_write_set_bytes_in_last_block(writer, 1);
+  archive_write_open_memory(writer, bytes.data(), bytes.size(), &size);
+  for (const std::string& name : names) {
+    archive_entry* const entry = archive_entry_new();
+    archive_entry_set_pathname(entry, name.c_str());
+    archive_entry_set_filetype(entry, AE_IFREG);
+    archive_entry_set_size(entry, static_cast<la_int64_t>(content.size()));
+    archive_write_header(writer, entry);
+    archive_write_data(writer, content.data(), content.size());
+    archive_entry_free(entry);
+  }
+  archive_write_free(writer);
+  return bytes.substr(0, size);
 }
 
 TEST(ArchiveListing, NamesTheFirstFileOfEachKindHoweverManyComeBefore) {

@@ -137,13 +137,11 @@ Reply FileDecoding::OfPdf(const std::string& poppler_folder) {
 
 Reply FileDecoding::OfDocument(const Request& request) {
   ::setpriority(PRIO_PROCESS, 0, kDocumentNiceness);
-  const Sandbox::Files files{.input = file_, .output = output_, .output_bytes_max = OutputBytesMaxOf(request)};
+  const Sandbox::Files files{.input = file_, .output = output_, .output_bytes_max = kTextOutputBytesMax};
   if (request.format == FileFormat::kPdf) {
+    // Without -layout it follows the columns of a page, and joins words that are hyphenated at the end of a line.
     const std::string program = request.poppler_folder + "/pdftotext";
-    // Without -raw it follows the columns of a page, and joins words that are hyphenated at the end of a line.
-    std::vector<std::string> command = {program, "-enc", "UTF-8", "-", "-"};
-    if (request.keeps_lines) command.insert(command.begin() + 1, "-raw");
-    Note(program, sandbox_->Run(std::move(command), files, kDocumentCpuTimeMax));
+    Note(program, sandbox_->Run({program, "-enc", "UTF-8", "-", "-"}, files, kDocumentCpuTimeMax));
   } else {
     const auto read = [](std::string_view file) { return base::EncodeRecord(ReadOfficeText(file)); };
     Note("the decoder", sandbox_->Call(read, files, kDocumentCpuTimeMax));

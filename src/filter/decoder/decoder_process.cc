@@ -12,6 +12,7 @@
 
 #include "base/record.h"
 #include "base/spawn.h"
+#include "filter/decoder/found_links.h"
 
 namespace filter::decoder {
 namespace {
@@ -39,8 +40,9 @@ DecodedFile DecoderProcess::Decode(const Request& request, std::string_view file
   if (!output) return {.reply = ReplyOfFailure(output.error())};
   const base::Result<Reply> reply = Exchange(request, file, output->get(), deadline, stop);
   if (!reply) Kill();
+  const std::size_t bytes_max = request.wants_text ? kTextOutputBytesMax : kLinkLinesBytesMax;
   return {.reply = reply ? *reply : ReplyOfFailure(reply.error()),
-          .output = ReadMemoryFile(output->get(), OutputBytesMaxOf(request)).value_or("")};
+          .output = ReadMemoryFile(output->get(), bytes_max).value_or("")};
 }
 
 base::Result<Reply> DecoderProcess::Exchange(const Request& request, std::string_view file, int output,

@@ -12,8 +12,6 @@
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/write_all.h"
-#include "filter/decoder/documents/document_decoder.h"
-#include "filter/decoder/found_links.h"
 
 namespace filter::decoder {
 namespace {
@@ -26,12 +24,6 @@ struct alignas(cmsghdr) ControlBuffer {
 };
 
 }  // namespace
-
-std::size_t OutputBytesMaxOf(const Request& request) {
-  if (!request.wants_text) return kLinkLinesBytesMax;
-  // A decoder may write more white space than the node keeps, and the text of an archive comes with its PDFs.
-  return 4 * kDocumentTextBytesMax + (request.format == FileFormat::kOffice ? kDocumentBytesMax : 0);
-}
 
 base::Result<> SendPacket(int socket, std::string bytes, std::span<const int> descriptors) {
   CHECK(descriptors.size() <= kPacketDescriptorsMax);

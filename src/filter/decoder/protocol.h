@@ -36,19 +36,16 @@ constexpr Outcome LastOf(Outcome /*any*/) {
   return Outcome::kSkipped;
 }
 
+// A decoder of text is stopped when it has written this much. It may write more white space than the node keeps.
+inline constexpr std::size_t kTextOutputBytesMax = 4u << 20;
+
 struct Request {
   static constexpr std::uint8_t kRecordVersion = 1;
   FileFormat format = FileFormat::kImage;
-  bool wants_text = false;   // Asks for a document's text. The process then keeps the lowest priority for good.
-  bool keeps_lines = false;  // Asks for the text of a PDF in its printed lines, with the hyphens at their ends.
+  bool wants_text = false;  // Asks for a document's text. The process then keeps the lowest priority for good.
   std::string poppler_folder{};
-  friend auto Fields(base::Of<Request> auto& v) {
-    return std::tie(v.format, v.wants_text, v.keeps_lines, v.poppler_folder);
-  }
+  friend auto Fields(base::Of<Request> auto& v) { return std::tie(v.format, v.wants_text, v.poppler_folder); }
 };
-
-// Returns how much a decoder may write for the request.
-std::size_t OutputBytesMaxOf(const Request& request);
 
 // Whatever the outcome, what was found until then counts.
 struct Reply {

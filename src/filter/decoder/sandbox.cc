@@ -54,13 +54,13 @@ base::Result<Sandbox> Sandbox::Make() {
 }
 
 base::Result<Sandbox::Exit> Sandbox::Call(const Function& function, const Files& files,
-                                          std::chrono::seconds cpu_time_max, std::size_t memory_bytes_max) const {
+                                          std::chrono::seconds cpu_time_max) const {
   const off_t end = ::lseek(files.input, 0, SEEK_END);
   if (end < 0) return base::ErrnoError("seek", errno);
   const auto size = static_cast<std::size_t>(end);
   return RunInChild([&] {
     const void* const input = size == 0 ? "" : ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE, files.input, 0);
-    if (input == MAP_FAILED || !LimitSelf(files, {AddressSpaceInUse() + memory_bytes_max, cpu_time_max}))
+    if (input == MAP_FAILED || !LimitSelf(files, {AddressSpaceInUse() + kMemoryBytesMax, cpu_time_max}))
       return kExitNotConfined;
     ::closefrom(STDERR_FILENO + 1);
     if (!InstallSystemCallFilter(filter_of_functions_)) return kExitNotConfined;

@@ -46,8 +46,8 @@ class Sandbox {
   static base::Result<Sandbox> Make();
 
   // The function cannot open any file. Errors: as above.
-  base::Result<Exit> Call(const Function& function, const Files& files, std::chrono::seconds cpu_time_max = kCpuTimeMax,
-                          std::size_t memory_bytes_max = kMemoryBytesMax) const;
+  base::Result<Exit> Call(const Function& function, const Files& files,
+                          std::chrono::seconds cpu_time_max = kCpuTimeMax) const;
   // `command` begins with the path of a program. Landlock lets it read only itself and the system's programs and
   // libraries. Errors: as above, kUnsupported also without Landlock, and kNotFound if the program does not start.
   base::Result<Exit> Run(std::vector<std::string> command, const Files& files,

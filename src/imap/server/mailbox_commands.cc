@@ -4,9 +4,6 @@
 #include <optional>
 #include <utility>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include "imap/proto/mailbox_name.h"
 #include "imap/proto/response.h"
 #include "imap/server/fetch_command.h"
@@ -98,15 +95,6 @@ std::optional<store::SpecialUse> UseOf(const std::vector<std::string>& attribute
   return attributes.size() > 1 || named == kSpecialUseNames.end() ? std::nullopt : std::optional(named->use);
 }
 
-// For a command that has taken the name `gone` away. Clients show an alert to their user (RFC 9051 §7.1).
-async::Task<Reply> ReplyNamingRules(Conversation* c, std::string gone, std::string completed) {
-  const auto rules = co_await c->mail->ListRulesThatRecreate(std::move(gone));
-  if (!rules || rules->empty()) co_return Ok(std::move(completed));
-  co_return Reply{.code = "ALERT",
-                  .text = fmt::format(R"({}, but the folder comes back with the next mail for the {} "{}")", completed,
-                                      rules->size() == 1 ? "rule" : "rules", fmt::join(*rules, R"(", ")"))};
-}
-
 }  // namespace
 
 async::Task<Reply> Run(Conversation* c, Select select) {
@@ -171,18 +159,17 @@ async::Task<Reply> Run(Conversation* c, Create create) {
 }
 
 async::Task<Reply> Run(Conversation* c, Delete deletion) {
-  const auto deleted = co_await c->mail->Delete(deletion.mailbox);
+  const auto deleted = co_await c->mail->Delete(std::move(deletion.mailbox));
   if (!deleted.has_value()) co_return ReplyToFinding(deleted.error());
   // Deleting the selected mailbox leaves it. It may have been renamed since SELECT, so the ids are compared.
   if (c->selected.has_value() && c->selected->mail.id() == *deleted) c->selected.reset();
-  co_return co_await ReplyNamingRules(c, std::move(deletion.mailbox), "DELETE completed");
+  co_return Ok("DELETE completed");
 }
 
 async::Task<Reply> Run(Conversation* c, Rename rename) {
   if (const auto valid = CheckMailboxName(rename.to); !valid.has_value()) co_return ReplyTo(valid.error());
-  const auto renamed = co_await c->mail->Rename(rename.from, std::move(rename.to));
-  if (!renamed.has_value()) co_return ReplyToFinding(renamed.error());
-  co_return co_await ReplyNamingRules(c, std::move(rename.from), "RENAME completed");
+  const auto renamed = co_await c->mail->Rename(std::move(rename.from), std::move(rename.to));
+  co_return renamed.has_value() ? Ok("RENAME completed") : ReplyToFinding(renamed.error());
 }
 
 async::Task<Reply> Run(Conversation* c, Subscribe subscribe) {

@@ -11,6 +11,7 @@
 #include "mail/header/parameters.h"
 #include "mail/mime/file_name.h"
 #include "mail/text/text.h"
+#include "mail/wrappers/unpacked_message.h"
 
 namespace jmap {
 namespace {
@@ -20,6 +21,11 @@ constexpr EmailField kPartLists[] = {EmailField::kTextBody, EmailField::kHtmlBod
 bool IsListedIn(const LeafPart& leaf, EmailField list) {
   if (list == EmailField::kAttachments) return leaf.IsInAttachments();
   return list == EmailField::kTextBody ? leaf.is_in_text_body : leaf.is_in_html_body;
+}
+
+// The ending lets a client leave the wrapper out of a forward, which has its content already.
+std::string PartIdOf(const LeafPart& leaf) {
+  return std::to_string(leaf.number) + (mail::IsUnpackedWrapper(*leaf.part) ? "-unpacked" : "");
 }
 
 bool IsValueWanted(const LeafPart& leaf, const EmailShape& shape) {

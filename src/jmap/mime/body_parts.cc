@@ -97,11 +97,6 @@ bool LeafPart::IsDownloadable() const {
   return parent->subtype != "related" || (part->content_id.empty() && part->location.empty());
 }
 
-// The ending lets a client leave the wrapper out of a forward, which has its content already.
-std::string PartIdOf(const LeafPart& leaf) {
-  return std::to_string(leaf.number) + (mail::IsUnpackedWrapper(*leaf.part) ? "-unpacked" : "");
-}
-
 std::vector<LeafPart> LeafPartsOf(const mail::MimePart& root) {
   std::vector<LeafPart> leaves;
   OpenLists lists;

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstddef>
-#include <string>
 #include <string_view>
 #include <vector>
 
@@ -25,8 +24,6 @@ struct LeafPart {
   // the text.
   bool IsDownloadable() const;
 };
-
-std::string PartIdOf(const LeafPart& leaf);
 
 // Depth first. They borrow `root`.
 std::vector<LeafPart> LeafPartsOf(const mail::MimePart& root);

@@ -173,13 +173,9 @@ class ConditionParser {
       key.text = term.text;
       key.is_whole_words = term.is_phrase;
       key.text_index = all_terms.children.size() - 1;
-      if (is_negated_) continue;
-      if (place.kind == kText && place.field == imap::kFileNames) {
-        tree_->file_name_terms.push_back(term);
-        continue;
-      }
-      if (place.kind == kText || place.field == "subject") tree_->subject_terms.push_back(term);
-      if (place.kind != kHeader) tree_->body_terms.push_back(term);
+      if (place.kind == kText && place.field == imap::kFileNames) continue;
+      if (!is_negated_ && (place.kind == kText || place.field == "subject")) tree_->subject_terms.push_back(term);
+      if (!is_negated_ && place.kind != kHeader) tree_->body_terms.push_back(term);
     }
     return all_terms.children.empty() ? Outcome<>() : AddSearch(std::move(all_terms));
   }

@@ -49,7 +49,6 @@ struct FilterTree {
   // What a snippet marks: the terms that a matching Email has, and not those that it must lack.
   std::vector<SearchTerm> subject_terms{};
   std::vector<SearchTerm> body_terms{};
-  std::vector<SearchTerm> file_name_terms{};
 };
 
 // A mailbox that the user does not know of is empty. Errors: invalidArguments, unsupportedFilter.

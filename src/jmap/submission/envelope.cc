@@ -139,16 +139,6 @@ Outcome<base::WallTime> ReleaseTimeOf(const EnvelopeAddress& sender, base::WallT
   return time.value_or(now);
 }
 
-bool DiffersOnlyInHold(const Envelope& envelope, const accounts::SubmittedMail& mail) {
-  const auto without_hold = [](EnvelopeAddress sender) {
-    std::erase_if(sender.parameters, [](const auto& parameter) { return IsHoldParameter(parameter.first); });
-    std::ranges::sort(sender.parameters);
-    return sender;
-  };
-  return without_hold(envelope.sender) == without_hold(mail.sender) &&
-         std::ranges::equal(envelope.recipients, mail.recipients, {}, {}, &accounts::SubmittedRecipient::address);
-}
-
 base::Result<smtp::MailFrom> MailFromOf(const accounts::SubmittedMail& mail) {
   smtp::MailFrom from;
   if (auto bad = smtp::ParseMailParameters(ParametersAsSmtp(mail.sender, true), from))

@@ -25,8 +25,6 @@ json::object EnvelopeOf(const accounts::SubmittedMail& mail);
 
 // By HOLDFOR or HOLDUNTIL (RFC 4865), or else `now`. Errors: invalidProperties.
 Outcome<base::WallTime> ReleaseTimeOf(const accounts::EnvelopeAddress& sender, base::WallTime now);
-// Whether HOLDFOR and HOLDUNTIL are all that the envelope may have changed of the mail's own.
-bool DiffersOnlyInHold(const Envelope& envelope, const accounts::SubmittedMail& mail);
 
 // It has SIZE, BODY and SMTPUTF8 as the mail needs them. Errors of both: kInvalid (the address).
 base::Result<smtp::MailFrom> MailFromOf(const accounts::SubmittedMail& mail);

@@ -10,7 +10,6 @@
 
 #include "base/fields.h"
 #include "gateway/client.h"
-#include "jmap/api/context.h"
 
 namespace jmap {
 
@@ -37,9 +36,6 @@ class GuardedWrites {
   async::Task<base::Result<std::uint64_t>> Write(std::vector<store::ValueChange> changes);
   // Another call has come first. This one has written nothing.
   bool is_overtaken() const { return is_overtaken_; }
-  // After the last change. A change may have been empty only because another call has just made it, so a call that has
-  // written nothing is checked here. Errors: stateMismatch.
-  async::Task<Outcome<>> Confirm(Call* call);
 
  private:
   async::Task<base::Result<std::uint64_t>> ReadRevision() const;
@@ -49,7 +45,6 @@ class GuardedWrites {
   const std::string name_;
   std::optional<std::uint64_t> expected_;
   bool is_overtaken_ = false;
-  bool may_have_written_ = false;
 };
 
 }  // namespace jmap

@@ -96,7 +96,7 @@ Task<Result<std::optional<smtp::Refusal>>> HandOver::Submit() {
       source.queued.insert(source.queued.end(), mark.recipients.begin(), mark.recipients.end());
     std::ranges::sort(source.queued);
   }
-  smtp::KeptMail kept{.id = entry_.id, .is_counted = true, .is_dated_anew = mail.is_rescheduled};
+  smtp::KeptMail kept{.id = entry_.id, .is_counted = true};
   if (mail.is_filed_by_client) {
     const Result<store::Account> team = co_await world_->mail->FindAccount(mail.shared_account);
     if (!accounts::IsNotFound(team)) CO_RETURN_IF_ERROR(team);

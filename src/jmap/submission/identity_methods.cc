@@ -135,7 +135,7 @@ class IdentitySet {
       const Outcome<> destroyed = co_await Destroy(id);
       destroyed ? response.Destroyed(id) : response.NotDestroyed(id, destroyed.error());
     }
-    CO_RETURN_IF_ERROR(co_await writes_.Confirm(call_));
+    if (writes_.is_overtaken()) co_return Failure("stateMismatch");
     ASSIGN_OR_CO_RETURN(const std::string new_state, co_await ReadState());
     co_return std::move(response).Finish(std::move(old_state), new_state);
   }

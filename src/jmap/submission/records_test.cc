@@ -7,7 +7,6 @@
 #include "jmap/submission/envelope.h"
 #include "jmap/submission/guarded_writes.h"
 #include "jmap/submission/identities.h"
-#include "jmap/submission/reply_mark.h"
 #include "jmap/submission/vacation.h"
 
 namespace jmap {
@@ -46,8 +45,7 @@ TEST(SendingRecords, MatchTheirGoldenSamples) {
                            false,
                            true,
                            SubmittedMail::Origin::kCalendar,
-                           store::AccountId(9),
-                           true};
+                           store::AccountId(9)};
   EXPECT_TRUE(MatchesGoldenSample(mail));
   StoredIdentity::Addresses addresses(std::in_place);
   addresses->emplace_back("n", "e");
@@ -81,31 +79,6 @@ TEST(Envelope, NoValueBecomesAnotherParameter) {
   const auto rcpt = RcptToOf({"b@b.test", {{"ORCPT", "rfc822;a+b@b.test NOTIFY=NEVER"}}});
   EXPECT_EQ(rcpt->original, "rfc822;a+2Bb@b.test+20NOTIFY+3DNEVER");
   EXPECT_EQ(rcpt->notify, 0);
-}
-
-TEST(Envelope, APatchMayChangeOnlyTheHold) {
-  const SubmittedMail mail{.sender = {"a@a.test", {{"RET", "HDRS"}, {"HOLDFOR", "9"}}}, .recipients = {{{"b@b.test"}}}};
-  const std::pair<Envelope, bool> rows[] = {
-      {{{"a@a.test", {{"holdUntil", "x"}, {"RET", "HDRS"}}}, {{"b@b.test"}}}, true},
-      {{{"a@a.test", {{"RET", "HDRS"}}}, {{"b@b.test"}}}, true},
-      {{{"a@a.test", {{"HOLDFOR", "9"}}}, {{"b@b.test"}}}, false},
-      {{{"boss@a.test", {{"RET", "HDRS"}}}, {{"b@b.test"}}}, false},
-      {{{"a@a.test", {{"RET", "HDRS"}}}, {{"b@b.test"}, {"c@b.test"}}}, false}};
-  for (std::size_t i = 0; i < std::size(rows); ++i)
-    EXPECT_EQ(DiffersOnlyInHold(rows[i].first, mail), rows[i].second) << "row " << i;
-}
-
-TEST(ReplyMark, FollowsFromTheHeader) {
-  const ReplyMark answered{"<p@x>", {.system = store::Flags::kAnswered}};
-  const ReplyMark forwarded{"<p@x>", {.keywords = {"$Forwarded"}}};
-  const std::pair<std::string_view, std::optional<ReplyMark>> rows[] = {
-      {"Subject: Re: s\r\n", std::nullopt},
-      {"In-Reply-To: your mail\r\n", std::nullopt},
-      {"in-reply-to:\r\n <p@x> <q@x>\r\nReferences: <r@x>\r\nSubject: Re: Fwd: s\r\n", answered},
-      {"References: <r@x>\r\n <p@x>\r\n", forwarded},
-      {"In-Reply-To: <p@x>\r\nSubject: =?utf-8?q?FW=3A_s?=\r\n", forwarded},
-      {"In-Reply-To: <p@x>\r\nContent-Type: multipart/report; boundary=b\r\n", std::nullopt}};
-  for (const auto& [header, mark] : rows) EXPECT_TRUE(ReplyMarkOf(header) == mark) << header;
 }
 
 TEST(DeliveryStatus, RevealsNeitherMembersNorFolders) {

@@ -10,7 +10,6 @@
 #include "gateway/blob_access.h"
 #include "jmap/submission/delivery_status.h"
 #include "jmap/submission/hand_over.h"
-#include "jmap/submission/reply_mark.h"
 #include "mail/header/date.h"
 #include "mail/mime/composer.h"
 
@@ -28,8 +27,6 @@ namespace {
 constexpr std::chrono::days kHeldMailRests{3650};
 // With pauses that grow, this gives a replica of the history half a minute to catch up.
 constexpr std::uint32_t kFateMissesMax = 12;
-// Until its original is marked, a mail counts as unsent and its delivery status is not followed.
-constexpr std::chrono::minutes kMarkingRetriedFor{10};
 
 // Whoever has changed the record has also set the time of its next step.
 Result<> WithoutConflict(Result<> outcome) {
@@ -131,11 +128,6 @@ Task<Result<>> Sender::Conclude(const Outbox* outbox, OutboxEntry entry) const {
       CO_RETURN_IF_ERROR(
           co_await world_->notify(outbox->account(), "unsent " + entry.id, "Not sent: " + mail.subject, notice));
     if (mail.ticket != 0) CO_RETURN_IF_ERROR(co_await accounts::CloseTicket(world_->mail, mail.ticket, mail.entries));
-    if (mail.state == SubmittedMail::State::kQueued && mail.is_from_client()) {
-      const auto mark = [&] { return MarkOriginal(world_, outbox->account(), &entry); };
-      const Result<> marked = co_await async::WaitOn(world_->session_thread(), mark);
-      if (!marked && base::AgeOf(*world_->clock, mail.changed) < kMarkingRetriedFor) co_return marked;
-    }
     const gateway::BlobAccess blobs(world_->mail, outbox->account(), store::BlobUse::kOutgoing);
     CO_RETURN_IF_ERROR(co_await blobs.Remove(entry.number()));
     if (mail.holds > 0) CO_RETURN_IF_ERROR(co_await outbox->UpdateHeldRow());

@@ -4,12 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "gateway/blob_access.h"
-#include "jmap/submission/guarded_writes.h"
 #include "jmap/submission/hand_over.h"
-#include "mail/header/date.h"
-#include "mailboxes/emails/account_view.h"
-#include "mailboxes/emails/email_cache.h"
-#include "mailboxes/mailboxes.h"
 #include "queue/testing.h"
 #include "store/blobs/blobs.h"
 #include "store/testing.h"
@@ -69,8 +64,6 @@ class SendingNode {
     services_.clock = &node_.clock();
     services_.random = &random_;
     world_.clock = &node_.clock();
-    world_.mail_services = &mail_services_;
-    world_.emails = &emails_;
     world_.submission = [this] { return smtp::SubmissionContext{&settings_, &services_, {}, {}}; };
     world_.session_thread = [this] { return node_.executor(); };
     world_.notify = [](store::AccountId, const auto&...) { return Succeed(); };
@@ -87,35 +80,19 @@ class SendingNode {
   std::size_t CountQueued() { return queue_->List({}, 100).size(); }
   std::uint64_t CountBlobBytes() { return node_.Do(node_.store().blobs()->CountBytes(store::PartitionOf(account_))); }
 
-  Task<Result<std::string>> Add(std::chrono::seconds delay = {}, std::string fields = {}) {
-    const std::string text = fields + std::string(kDraft);
+  Task<Result<std::string>> Add(std::chrono::seconds delay = {}) {
     const base::WallTime now = node_.clock().WallNow();
     replog::BodyWriter writer = gateway::BlobAccess(client(), account_, store::BlobUse::kOutgoing).NewBody();
-    CO_RETURN_IF_ERROR(co_await writer.Write(text));
+    CO_RETURN_IF_ERROR(co_await writer.Write(kDraft));
     ASSIGN_OR_CO_RETURN(replog::Body bytes, co_await writer.Finish());
     const accounts::SubmittedMail mail{.author = "ann@a.test",
                                        .sender = {"ann@a.test"},
                                        .recipients = {{{"bea@b.test"}}},
-                                       .size_bytes = text.size(),
+                                       .size_bytes = kDraft.size(),
                                        .created = now,
                                        .send_at = now + delay};
     const Outbox box = outbox();
     co_return co_await box.Add(mail, std::move(bytes));
-  }
-
-  // Stores a message in Ann's INBOX.
-  store::EmailId Receive(const std::string& fields) {
-    const store::MailboxId inbox = node_.Do(node_.store().FindMailbox(account_, "INBOX")).id;
-    const auto appended =
-        node_.Do(node_.store().Append(inbox, {}, node_.clock().WallNow(), node_.MakeBody(fields + "\r\nText.\r\n")));
-    mailboxes::Mailboxes ann(&mail_services_, {"ann@a.test", account_});
-    const auto view = node_.Do(mailboxes::AccountView::Open(&emails_, &ann, account_));
-    return view.Find(inbox, appended.uid)->id();
-  }
-  store::Flags FlagsOf(const store::EmailId& id) {
-    mailboxes::Mailboxes ann(&mail_services_, {"ann@a.test", account_});
-    const auto view = node_.Do(mailboxes::AccountView::Open(&emails_, &ann, account_));
-    return view.Find(id)->flags();
   }
 
   // What a leader does, for as many steps as any mail needs. Errors end it, as the death of a leader would.
@@ -159,7 +136,7 @@ class SendingNode {
   static Task<void> Ignore(Task<Result<>> task) { base::Ignore(co_await std::move(task)); }
   void Connect() {
     client_.emplace(gateway::Client::Engine{node_.executor(), &node_.log(), &node_.store(), queue_});
-    services_.mail = world_.mail = mail_services_.client = client();
+    services_.mail = world_.mail = client();
   }
 
   queue::MailQueue* queue_ = nullptr;
@@ -172,8 +149,6 @@ class SendingNode {
   base::Random random_{1};
   smtp::SubmissionSettings settings_;
   smtp::SubmissionServices services_;
-  mailboxes::Services mail_services_;
-  mailboxes::EmailCache emails_{node_.executor(), 1u << 20};
   SendingWorld world_;
   Sender sender_{&world_};
   async::TaskGroup tasks_{node_.executor(), "leaders"};
@@ -225,108 +200,6 @@ TEST(Sender, ACancelAtAnyMomentEitherFailsOrIsFinal) {
     ASSERT_EQ(node.CountQueued(), expected) << "at handler " << moment;
   }
   EXPECT_GT(canceled, 3u);
-}
-
-TEST(Sender, ANewTimeAtAnyMomentEitherFailsOrHolds) {
-  SendingNode node;
-  const Outbox outbox = node.outbox();
-  std::size_t moved = 0;
-  for (std::size_t mails = 1, too_late = 0; too_late < 3; ++mails) {
-    const std::string id = node->Do(node.Add());
-    node.Begin(node.Lead(), mails - 1);
-    const base::WallTime later = node->clock().WallNow() + std::chrono::hours(5);
-    const Result<> rescheduled = node->Run(outbox.Reschedule(id, {"ann@a.test"}, later));
-    (rescheduled ? moved : too_late) += 1;
-    node.Join();
-    node.LeadLater();
-    ASSERT_EQ(node.CountQueued(), rescheduled ? mails - 1 : mails) << "at handler " << mails - 1;
-    node.LeadLater();
-    ASSERT_EQ(node.CountQueued(), mails);
-  }
-  EXPECT_GT(moved, 3u);
-}
-
-TEST(Sender, AMailThatIsSentEarlierLeavesOnceWithThatDateInItsZone) {
-  SendingNode node;
-  const Outbox outbox = node.outbox();
-  const std::string id = node->Do(node.Add(std::chrono::hours(3), "Date: 1 Jan 2099 08:00:00 +0530\r\n"));
-  const base::WallTime now = node->clock().WallNow();
-  for (int tab = 0; tab < 2; ++tab) node->Do(outbox.Reschedule(id, {"ann@a.test"}, now));
-  node->Do(node.Lead());
-  EXPECT_FALSE(node->Run(outbox.Reschedule(id, {"ann@a.test"}, now)));
-  node.LeadLater();
-  ASSERT_EQ(node.CountQueued(), 1u);
-  const queue::QueuedMail queued = node.queue()->List({}, 1).at(0);
-  const std::string text = node->Do(node.queue()->ReadBody(queued.id, 0, queued.size_bytes));
-  EXPECT_TRUE(text.contains("Date: " + mail::FormatDate(now, std::chrono::minutes(330)))) << text;
-  EXPECT_FALSE(text.contains("Jan 2099"));
-}
-
-TEST(Sender, ANewTimeNeitherRevivesACanceledMailNorReleasesAHeldOne) {
-  SendingNode node;
-  const Outbox outbox = node.outbox();
-  const std::string canceled = node->Do(node.Add(std::chrono::hours(1)));
-  node->Do(outbox.Cancel(canceled, false));
-  const std::string held = node->Do(node.Add(std::chrono::hours(1)));
-  node->Do(outbox.HoldAll(HoldReason::kAdministrator));
-  for (const std::string& id : {canceled, held})
-    EXPECT_FALSE(node->Run(outbox.Reschedule(id, {"ann@a.test"}, node->clock().WallNow())));
-  node.LeadLater();
-  EXPECT_EQ(node.CountQueued(), 0u);
-}
-
-TEST(Sender, MarksTheOriginalOnlyWhenItsReplyLeaves) {
-  SendingNode node;
-  const Outbox outbox = node.outbox();
-  const store::EmailId original = node.Receive("Message-ID: <1@b.test>\r\n");
-  const store::EmailId other = node.Receive("Message-ID: <21@b.test>\r\nReferences: <1@b.test>\r\n");
-  const std::string undone = node->Do(node.Add(std::chrono::hours(1), "In-Reply-To: <1@b.test>\r\n"));
-  node->Do(node.Add(std::chrono::hours(5), "In-Reply-To: <1@b.test>\r\n"));
-  node->Do(outbox.Cancel(undone, false));
-  node.LeadLater();
-  EXPECT_EQ(node.FlagsOf(original), store::Flags());
-  node.LeadLater();
-  EXPECT_EQ(node.FlagsOf(original).system, store::Flags::kAnswered);
-  EXPECT_EQ(node.FlagsOf(other), store::Flags());
-}
-
-TEST(Sender, MarksAForwardedOriginalThatHasNoMessageId) {
-  SendingNode node;
-  const store::EmailId original = node.Receive("Subject: scan\r\n");
-  node->Do(node.Add({}, "References: <" + store::FormatId(original) + "@email-id.invalid>\r\n"));
-  node->Do(node.Lead());
-  EXPECT_EQ(node.FlagsOf(original), store::Flags{.keywords = {"$Forwarded"}});
-}
-
-TEST(Sender, ConcludesAReplyWhoseOriginalIsGone) {
-  SendingNode node;
-  node->Do(node.Add({}, "In-Reply-To: <gone@b.test>\r\n"));
-  node->Do(node.Lead());
-  EXPECT_EQ(node.CountBlobBytes(), 0u);
-}
-
-TEST(GuardedWrites, AChangeThatAnotherCallHasMadeEmptyIsAStateMismatch) {
-  SendingNode node;
-  const std::string id = node->Do(node.Add(std::chrono::hours(1)));
-  const store::AccountId account = node.outbox().account();
-  const json::object arguments;
-  const auto cancel = [&](GuardedWrites* writes) {
-    const Outbox outbox(node.client(), &node->clock(), account, std::bind_front(&GuardedWrites::Write, writes));
-    node->Do(outbox.Cancel(id, false));
-    Call call{nullptr, "EmailSubmission/set", nullptr, ObjectReader(&arguments), /*has_changed_something=*/true};
-    const Outcome<> confirmed = node->Run(writes->Confirm(&call));
-    EXPECT_TRUE(confirmed || !call.has_changed_something);
-    return confirmed ? std::string() : std::string(confirmed.error().type());
-  };
-  GuardedWrites first(node.client(), account, "T");
-  GuardedWrites second(node.client(), account, "T");
-  GuardedWrites later(node.client(), account, "T");
-  node->Do(first.Arm());
-  node->Do(second.Arm());
-  EXPECT_EQ(cancel(&first), "");
-  EXPECT_EQ(cancel(&second), "stateMismatch");
-  node->Do(later.Arm());
-  EXPECT_EQ(cancel(&later), "");
 }
 
 TEST(Sender, TwoLeadersAtOnceQueueAMailOnce) {

@@ -14,11 +14,6 @@
 #include "jmap/proto/failure.h"
 #include "smtp/submission/submission_context.h"
 
-namespace mailboxes {
-class EmailCache;
-struct Services;
-}  // namespace mailboxes
-
 namespace jmap {
 
 inline constexpr std::string_view kSubmissionCapability = "urn:ietf:params:jmap:submission";
@@ -27,8 +22,6 @@ inline constexpr std::string_view kSubmissionCapability = "urn:ietf:params:jmap:
 struct SendingWorld {
   gateway::Client* mail = nullptr;
   const base::Clock* clock = nullptr;
-  const mailboxes::Services* mail_services = nullptr;
-  mailboxes::EmailCache* emails = nullptr;
   // The settings and services of submission on the calling thread.
   std::function<smtp::SubmissionContext()> submission;
   // The addresses that the account may be allowed to send as, beside its own. "@domain" is a catch-all.

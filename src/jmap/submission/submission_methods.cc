@@ -99,24 +99,6 @@ Outcome<bool> MatchesSubmission(const Context& context, const json::object& cond
   return matches;
 }
 
-// Returns the sender of the patched envelope, which may have other HOLDFOR and HOLDUNTIL parameters.
-Outcome<accounts::EnvelopeAddress> ReadPatchedSender(const json::object* patched, const SubmittedMail& mail) {
-  const Failure refusal = InvalidProperties({"envelope"}, "only HOLDFOR and HOLDUNTIL can be changed");
-  if (patched == nullptr) return refusal;
-  if (*patched == EnvelopeOf(mail)) return mail.sender;
-  ASSIGN_OR_RETURN(Envelope envelope, ReadEnvelope(*patched));
-  if (!DiffersOnlyInHold(envelope, mail)) return refusal;
-  return std::move(envelope.sender);
-}
-
-// For a change that only a waiting mail allows.
-Outcome<> WithCannotUnsend(const base::Result<>& changed) {
-  if (!changed && changed.error().code() == base::Errc::kExists)
-    return Failure("cannotUnsend", changed.error().message());
-  RETURN_IF_ERROR(changed);
-  return {};
-}
-
 class SubmissionSet {
  public:
   SubmissionSet(const SendingWorld* world, Call* call)
@@ -146,7 +128,7 @@ class SubmissionSet {
       const Outcome<> destroyed = co_await Destroy(id);
       destroyed ? response.Destroyed(id) : response.NotDestroyed(id, destroyed.error());
     }
-    CO_RETURN_IF_ERROR(co_await writes_.Confirm(call_));
+    if (writes_.is_overtaken()) co_return Failure("stateMismatch");
     AddImplicitCall();
     // A client that got an error now would send the mail again. With the old state it only has more to fetch.
     const std::string new_state = (co_await ReadState()).value_or(old_state);
@@ -202,22 +184,17 @@ class SubmissionSet {
     const bool releases = wanted == "final" && entry.mail.state == SubmittedMail::State::kHeld;
     if (wanted != "canceled" && wanted != UndoStatusOf(entry.mail) && !releases)
       reader.Reject("undoStatus", R"(can only become "canceled", or "final" to release a held mail)");
-    const json::object* const envelope = reader.Object("envelope");
     for (const auto& [name, value] : before) {
-      const json::value* const given = name == "undoStatus" || name == "envelope" ? &value : reader.Value(name);
+      const json::value* const given = name == "undoStatus" ? &value : reader.Value(name);
       if (given == nullptr || *given != value) reader.Reject(name, "cannot be changed");
     }
     CO_RETURN_IF_ERROR(reader.FinishRecord());
-    ASSIGN_OR_CO_RETURN(const accounts::EnvelopeAddress sender, ReadPatchedSender(envelope, entry.mail));
     json::object changed;
-    if (sender != entry.mail.sender) {
-      if (wanted != UndoStatusOf(entry.mail))
-        co_return InvalidProperties({"envelope", "undoStatus"}, "only one of them can be changed at a time");
-      ASSIGN_OR_CO_RETURN(const base::WallTime send_at, ReleaseTimeOf(sender, world_->clock->WallNow()));
-      CO_RETURN_IF_ERROR(WithCannotUnsend(co_await outbox_.Reschedule(entry.id, sender, send_at)));
-      changed["sendAt"] = FormatUtcDate(std::chrono::floor<std::chrono::seconds>(send_at));
-    } else if (wanted == "canceled") {
-      CO_RETURN_IF_ERROR(WithCannotUnsend(co_await outbox_.Cancel(entry.id, /*may_be_partly_queued=*/false)));
+    if (wanted == "canceled") {
+      const base::Result<> canceled = co_await outbox_.Cancel(entry.id, /*may_be_partly_queued=*/false);
+      if (!canceled && canceled.error().code() == base::Errc::kExists)
+        co_return Failure("cannotUnsend", canceled.error().message());
+      CO_RETURN_IF_ERROR(canceled);
     } else if (releases) {
       CO_RETURN_IF_ERROR(co_await outbox_.Release(entry.id));
       if (entry.mail.entries.empty()) changed["undoStatus"] = "pending";

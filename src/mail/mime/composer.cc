@@ -56,14 +56,12 @@ std::string BoundaryOf(const BodyPart& multipart) {
   return "=_" + base::ToHex(std::as_bytes(std::span(hash)));
 }
 
-void SetDisposition(GMimeObject* part, const char* disposition, const std::string& name) {
-  g_mime_object_set_disposition(part, disposition);
-  if (name.empty()) return;
+void SetFileName(GMimeObject* part, const std::string& name) {
   g_mime_object_set_content_disposition_parameter(part, "filename", base::ReplaceUnprintable(name, " ").c_str());
   if (!IsPlainText(name)) return;
   // GMime splits a long name as RFC 2231 allows, which not every program that reads DMARC or TLS reports joins again.
   g_mime_header_set_raw_value(g_mime_header_list_get_header(part->headers, "Content-Disposition"),
-                              fmt::format(" {};\n filename={}\n", disposition, QuotedString(name)).c_str());
+                              fmt::format(" attachment;\n filename={}\n", QuotedString(name)).c_str());
 }
 
 void SetContent(GMimePart* leaf, const BodyPart& part) {
@@ -90,12 +88,7 @@ Owned<GMimeObject> MakeEntity(const BodyPart& part) {
   g_mime_object_set_content_type(entity.get(), type.get());
   if (part.parts.empty()) {
     SetContent(GMIME_PART(entity.get()), part);
-    if (!part.content_id.empty()) {
-      g_mime_object_set_content_id(entity.get(), base::ReplaceUnprintable(part.content_id, "").c_str());
-      SetDisposition(entity.get(), "inline", part.file_name);
-    } else if (!part.file_name.empty()) {
-      SetDisposition(entity.get(), "attachment", part.file_name);
-    }
+    if (!part.file_name.empty()) SetFileName(entity.get(), part.file_name);
     return entity;
   }
   GMimeMultipart* const multipart = GMIME_MULTIPART(entity.get());
@@ -107,17 +100,13 @@ Owned<GMimeObject> MakeEntity(const BodyPart& part) {
 }  // namespace
 
 std::string ComposeMessage(const MessageHeader& header, const BodyPart& body) {
-  return ComposeHeader(header) + ComposeEntity(body);
-}
-
-std::string ComposeEntity(const BodyPart& body) {
   SetUpGMime();
   const std::unique_ptr<GMimeFormatOptions, decltype(&g_mime_format_options_free)> options(g_mime_format_options_new(),
                                                                                            g_mime_format_options_free);
   g_mime_format_options_set_newline_format(options.get(), GMIME_NEWLINE_FORMAT_DOS);
   const std::unique_ptr<char, decltype(&g_free)> entity(g_mime_object_to_string(MakeEntity(body).get(), options.get()),
                                                         g_free);
-  return entity.get();
+  return ComposeHeader(header) + entity.get();
 }
 
 std::string ComposeHeader(const MessageHeader& header) {

@@ -41,15 +41,12 @@ struct BodyPart {
   std::string content{};
   PartEncoding encoding = PartEncoding::kNone;
   std::string file_name{};        // UTF-8. It makes the part an attachment.
-  std::vector<BodyPart> parts{};  // Of a multipart type, which uses none of the other members.
-  std::string content_id{};       // Without angle brackets. It makes the part an inline one, with or without a name.
+  std::vector<BodyPart> parts{};  // Of a multipart type, which uses none of the three members above.
 };
 
 std::string ComposeMessage(const MessageHeader& header, const BodyPart& body);
 // The fields alone, for a caller that has a finished MIME entity to append.
 std::string ComposeHeader(const MessageHeader& header);
-// The entity alone, for a caller that has a finished header.
-std::string ComposeEntity(const BodyPart& body);
 
 // The header of a notice to a user, from the postmaster of the user's domain. Auto-responders ignore it (RFC 3834 §5).
 MessageHeader NoticeHeader(const std::string& account, std::string subject, std::string_view id, base::WallTime now);

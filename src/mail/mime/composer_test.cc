@@ -99,12 +99,6 @@ TEST(Composer, KeepsALongAsciiFileNameInOnePiece) {
               HasSubstr("\r\nContent-Disposition: attachment;\r\n filename=\"" + name + "\"\r\n"));
 }
 
-TEST(Composer, ShowsAPartWithAContentIdInline) {
-  const std::string entity = ComposeEntity({"image/png", "x", PartEncoding::kBase64, "a.png", {}, "a@b\r\nX:y"});
-  EXPECT_THAT(entity, HasSubstr("\r\nContent-Id: <a@bX:y>\r\n"));
-  EXPECT_THAT(entity, HasSubstr("\r\nContent-Disposition: inline;\r\n filename=\"a.png\"\r\n"));
-}
-
 TEST(Composer, LeavesAnEnclosedMessageAsItIs) {
   std::string original = "subject:odd  \r\n\t \xe4\r\nContent-Type: multipart/mixed\r\n\r\nFrom x \r\n.\r\n\r\n";
   // GMime writes in blocks, and some of these line ends lie across two.

@@ -1,15 +1,12 @@
 #include "mail/wrappers/tnef.h"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <utility>
 
 #include "base/bytes.h"
-#include "mail/ascii.h"
-#include "mail/header/parameters.h"
 #include "mail/text/charset.h"
 #include "mail/text/part_charset.h"
 #include "mail/wrappers/rtf.h"
@@ -208,38 +205,6 @@ bool IsTnef(std::string_view bytes) {
 
 Tnef ReadTnef(std::string_view bytes) {
   return TnefReader().Read(bytes);
-}
-
-std::string TypeOfWrappedFile(const TnefFile& file) {
-  static constexpr auto kTypes = std::to_array<std::pair<std::string_view, std::string_view>>({
-      {".pdf", "application/pdf"},
-      {".png", "image/png"},
-      {".jpg", "image/jpeg"},
-      {".jpeg", "image/jpeg"},
-      {".gif", "image/gif"},
-      {".txt", "text/plain"},
-      {".csv", "text/csv"},
-      {".htm", "text/html"},
-      {".html", "text/html"},
-      {".ics", "text/calendar"},
-      {".vcf", "text/vcard"},
-  });
-  std::string type = LowerAscii(file.type);
-  const std::size_t slash = type.find('/');
-  const bool is_type = slash != std::string::npos && IsMimeToken(type.substr(0, slash)) &&
-                       IsMimeToken(type.substr(slash + 1)) && !type.starts_with("multipart/") &&
-                       !type.starts_with("message/");
-  if (is_type && type != "application/octet-stream") return type;
-  const std::string name = LowerAscii(file.name);
-  for (const auto& [ending, usual_type] : kTypes) {
-    if (name.ends_with(ending)) return std::string(usual_type);
-  }
-  return "application/octet-stream";
-}
-
-bool HasUsableContentId(const TnefFile& file) {
-  return !file.content_id.empty() &&
-         std::ranges::all_of(file.content_id, [](char c) { return c > ' ' && c <= '~' && c != '<' && c != '>'; });
 }
 
 }  // namespace mail

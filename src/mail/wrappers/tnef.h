@@ -32,8 +32,4 @@ bool IsTnef(std::string_view bytes);
 // Checksums are not checked, because mail clients open the files in spite of them.
 Tnef ReadTnef(std::string_view bytes);
 
-// Returns the sender's type if that cannot give the file parts of its own, and else one by the file's name.
-std::string TypeOfWrappedFile(const TnefFile& file);
-bool HasUsableContentId(const TnefFile& file);
-
 }  // namespace mail

@@ -22,10 +22,43 @@ namespace {
 constexpr std::string_view kSignedEnding = ".p7m";
 constexpr std::string_view kBinaryField = "Content-Transfer-Encoding: binary\r\n";
 
+// The sender's type counts only if it cannot give the file parts of its own.
+std::string TypeOfWrappedFile(const TnefFile& file) {
+  static constexpr auto kTypes = std::to_array<std::pair<std::string_view, std::string_view>>({
+      {".pdf", "application/pdf"},
+      {".png", "image/png"},
+      {".jpg", "image/jpeg"},
+      {".jpeg", "image/jpeg"},
+      {".gif", "image/gif"},
+      {".txt", "text/plain"},
+      {".csv", "text/csv"},
+      {".htm", "text/html"},
+      {".html", "text/html"},
+      {".ics", "text/calendar"},
+      {".vcf", "text/vcard"},
+  });
+  std::string type = LowerAscii(file.type);
+  const std::size_t slash = type.find('/');
+  const bool is_type = slash != std::string::npos && IsMimeToken(type.substr(0, slash)) &&
+                       IsMimeToken(type.substr(slash + 1)) && !type.starts_with("multipart/") &&
+                       !type.starts_with("message/");
+  if (is_type && type != "application/octet-stream") return type;
+  const std::string name = LowerAscii(file.name);
+  for (const auto& [ending, usual_type] : kTypes) {
+    if (name.ends_with(ending)) return std::string(usual_type);
+  }
+  return "application/octet-stream";
+}
+
 std::string DispositionField(std::string_view disposition, std::string_view name) {
   std::string field = "Content-Disposition: " + std::string(disposition);
   if (!name.empty()) field += "; filename*=utf-8''" + base::PercentEncode(name);
   return field + "\r\n";
+}
+
+bool HasUsableContentId(const TnefFile& file) {
+  return !file.content_id.empty() &&
+         std::ranges::all_of(file.content_id, [](char c) { return c > ' ' && c <= '~' && c != '<' && c != '>'; });
 }
 
 void AppendWrappedFile(const TnefFile& file, std::string_view disposition, std::string* entity) {

@@ -5,7 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "mailboxes/folder_references.h"
 #include "mailboxes/reach.h"
 
 namespace mailboxes {
@@ -53,13 +52,6 @@ Task<Result<>> ChangeFolder(const AccountView* view, MailboxChange change) {
     co_return base::Error(base::Errc::kDenied, "you have no rights on this mailbox");
   CO_RETURN_IF_ERROR(co_await account.Change(change));
   if (!updates && folder != nullptr && !folder->is_placeholder) co_await DropMetadata(account, folder->uid_validity);
-  if (change.action == Action::kCreate) {
-    co_await FollowCreation(account, change.name);
-  } else if (!updates) {
-    co_await FollowDeletion(account, change.name);
-  } else if (!change.new_name.empty()) {
-    co_await FollowRename(account, RuleEditorOf(view->user()), change.name, change.new_name);
-  }
   if (!account.is_owner()) co_await CarrySubscriptions(view, std::move(change), is_subscribed);
   co_return Result<>();
 }

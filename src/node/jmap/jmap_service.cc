@@ -18,7 +18,6 @@
 #include "jmap/push/subscription_methods.h"
 #include "jmap/push/subscriptions.h"
 #include "jmap/push/websocket_session.h"
-#include "jmap/query/attachment_hits.h"
 #include "jmap/query/email_query.h"
 #include "jmap/server/core_methods.h"
 #include "mailboxes/emails/snoozes.h"
@@ -26,7 +25,6 @@
 #include "node/allocator.h"
 #include "node/public/public_site.h"
 #include "node/sessions/session_metrics.h"
-#include "search/documents/document_index.h"
 
 namespace node {
 namespace {
@@ -47,12 +45,6 @@ jmap::WebPush::World WebPushWorldOf(const JmapService::World* parts, const jmap:
           .is_on = [is_on] { return is_on->load(); },
           .accepted = counter(R"(result="accepted")"),
           .failed = counter(R"(result="failed")")};
-}
-
-async::Task<bool> HasTextInDocuments(const JmapService::World* parts, std::string entity, store::DocumentQuery query) {
-  const auto find = [&] { return parts->documents->FindInMessage(std::move(entity), std::move(query)); };
-  const search::DocumentIndex::MessageMatch match = co_await async::RunOn(parts->executor, find);
-  co_return std::ranges::any_of(match.found, std::identity());
 }
 
 }  // namespace
@@ -80,7 +72,6 @@ JmapService::JmapService(const World& world, SendingService::World sending)
   jmap::AddEmailReading(&api_);
   jmap::AddEmailWriting(&api_);
   jmap::AddEmailQueries(&api_, {.keys = world.sort_keys, .workers = world.sort_workers});
-  jmap::AddAttachmentHits(&api_, std::bind_front(HasTextInDocuments, &world_));
   mailboxes::Snoozes::ReturnWhenDue(&due_work_, {world.mail->client, &emails_, world.clock});
   jmap::AddBlobTransfer(&api_);
   jmap::AddQuotaMethods(&api_);

@@ -28,10 +28,6 @@
 #include "node/sessions/session_threads.h"
 #include "service/service.h"
 
-namespace search {
-class DocumentIndex;
-}  // namespace search
-
 namespace node {
 
 class AccountService;
@@ -66,7 +62,6 @@ class JmapService final : public service::Service {
     async::WorkerPool* file_worker = nullptr;
     imap::KeyCache* sort_keys = nullptr;
     async::WorkerPool* sort_workers = nullptr;
-    search::DocumentIndex* documents = nullptr;
     base::MetricsRegistry* metrics = nullptr;
   };
 

@@ -9,7 +9,6 @@
 #include "node/jmap/jmap_service.h"
 #include "node/node_parts.h"
 #include "node/operator_services.h"
-#include "search/indexer.h"
 
 namespace node {
 
@@ -30,7 +29,6 @@ void MakeJmapService(Node::Parts* parts) {
                                  .file_worker = &parts->file_worker,
                                  .sort_keys = &parts->sort_keys,
                                  .sort_workers = &parts->sort_workers,
-                                 .documents = parts->search_index->documents(),
                                  .metrics = &parts->metrics};
   SendingService::World sending{.config = &parts->config,
                                 .site = parts->accounts->site(),

@@ -58,7 +58,7 @@ std::vector<store::AccountId> OwnersWhoLetSend(const store::SiteTable* table, st
 }  // namespace
 
 SendingService::SendingService(World parts, jmap::Api* api, gateway::DueWork* due_work)
-    : parts_(std::move(parts)), due_work_(due_work), world_(MakeWorld(api->services())) {
+    : parts_(std::move(parts)), due_work_(due_work), world_(MakeWorld()) {
   sender_.AddTo(due_work);
   jmap::AddSubmissionMethods(api, &world_);
   const auto read = [this](store::AccountId account) {
@@ -78,13 +78,11 @@ service::Job SendingService::ReviewJob() {
           .run = [this] { return Review(); }};
 }
 
-jmap::SendingWorld SendingService::MakeWorld(const jmap::ApiServices& services) {
+jmap::SendingWorld SendingService::MakeWorld() {
   const World* const parts = &parts_;
   jmap::SendingWorld world;
   world.mail = parts->site->mail;
   world.clock = parts->site->clock;
-  world.mail_services = services.mail;
-  world.emails = services.emails;
   world.submission = [parts] {
     const SessionWorld& here = parts->session_threads->Here();
     return smtp::SubmissionContext{&here.submission_settings, &here.smtp_services, {}, {}};

@@ -50,7 +50,7 @@ class SendingService {
   };
   static constexpr std::size_t kAccountsRememberedMax = 10'000;
 
-  jmap::SendingWorld MakeWorld(const jmap::ApiServices& services);
+  jmap::SendingWorld MakeWorld();
   async::Task<base::Result<std::vector<std::string>>> FindOtherAddresses(store::Account account);
   async::Task<base::Result<service::NextRun>> Review();
 

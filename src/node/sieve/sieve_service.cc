@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "admin/console/filing_rules.h"
 #include "base/read_file.h"
 #include "mail/text/typed_text.h"
 #include "managesieve/proto/command.h"
@@ -119,7 +118,6 @@ base::Result<> OpenSieve(Node::Parts* parts) {
   parts->sieve_runner->SetSiteScripts(std::move(scripts));
   parts->account_forwarding = std::make_unique<admin::Forwarding>(admin::Forwarding::World{
       .site = parts->accounts->site(), .runner = parts->sieve_runner.get(), .audit = parts->accounts->audit()});
-  parts->imap_services.mail.edit_rules = admin::MakeRuleEditor(parts->account_forwarding.get());
   parts->script_delivery = std::make_unique<deliver::ScriptDelivery>(deliver::ScriptDelivery::World{
       .queue = parts->queue.get(),
       .runner = parts->sieve_runner.get(),

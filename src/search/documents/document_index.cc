@@ -209,7 +209,6 @@ async::Task<Result<>> DocumentIndex::RunRound() {
   if (std::exchange(must_mark_all_, false)) CO_RETURN_IF_ERROR(co_await MarkAll());
   CO_RETURN_IF_ERROR(co_await files_.OnTable(std::mem_fn(&DocumentTable::Begin)));
   CO_RETURN_IF_ERROR(co_await StoreTexts());
-  CO_RETURN_IF_ERROR(co_await RetryWithNewReaders());
   CO_RETURN_IF_ERROR(co_await ScanMailboxes());
   CO_RETURN_IF_ERROR(co_await CommitAndFillQueue());
   CO_RETURN_IF_ERROR(co_await UpdateWords());
@@ -282,15 +281,6 @@ async::Task<Result<>> DocumentIndex::StoreTexts() {
     resume_delay_ = std::min(2 * resume_delay_, kResumeDelayMax);
   }
   if (!extractions.empty() && resume_at_ == Time::max()) decoder_problem_.reset();
-  co_return Result<>();
-}
-
-async::Task<Result<>> DocumentIndex::RetryWithNewReaders() {
-  const auto use_readers = [folder = options_.settings.poppler_folder](DocumentTable* table) {
-    return table->UseReaders(filter::decoder::IdentifyReaders(folder));
-  };
-  ASSIGN_OR_CO_RETURN(const bool are_new, co_await files_.OnTable(use_readers));
-  if (are_new) costly_files_.clear();
   co_return Result<>();
 }
 

@@ -110,7 +110,6 @@ class DocumentIndex {
   async::Task<base::Result<>> RemoveWhatIsGone();
   async::Task<base::Result<>> MarkAll();
   async::Task<base::Result<>> StoreTexts();
-  async::Task<base::Result<>> RetryWithNewReaders();
   async::Task<base::Result<>> ScanMailboxes();
   // Does at least one step. A mailbox that has more mail goes into `unfinished`.
   async::Task<base::Result<>> Scan(Mailboxes* mailboxes, Mailboxes* unfinished, Time end);

@@ -47,7 +47,7 @@ class DocumentIndexTest : public testing::Test {
     while (file == "slow" && holds_slow_file_ && !stop.stop_requested()) std::this_thread::yield();
     if (lacks_decoder_) return {.outcome = TextOutcome::kUnavailable, .problem = "install it"};
     if (file.starts_with("endless")) return {.outcome = TextOutcome::kTooLarge, .text = std::string(file)};
-    if (file == "broken" && !has_better_reader_) return {.outcome = TextOutcome::kUnreadable};
+    if (file == "broken") return {.outcome = TextOutcome::kUnreadable};
     return {.text = std::string(file)};
   }
 
@@ -106,7 +106,6 @@ class DocumentIndexTest : public testing::Test {
   std::atomic<int> decoded_ = 0;
   std::atomic<bool> holds_slow_file_ = true;
   std::atomic<bool> lacks_decoder_ = false;
-  std::atomic<bool> has_better_reader_ = false;
   store::TestFolder folder_;
   store::TestNode node_;
   IndexerOptions options_ = TestIndexer::OptionsFor(folder_);
@@ -203,34 +202,6 @@ TEST_F(DocumentIndexTest, AnUnreadableFileIsTriedOnce) {
   EXPECT_EQ(Start().documents.incomplete, 1u);
   EXPECT_EQ(Find(ann_, {"x"}).incomplete, 2u);
   EXPECT_EQ(decoded_, 1);
-}
-
-TEST_F(DocumentIndexTest, ANewReaderGetsOnlyTheIncompleteFilesAgain) {
-  const store::TestFolder poppler;
-  options_.documents.settings.poppler_folder = poppler / "";
-  Deliver(kAnn, {"broken"});
-  Deliver(kAnn, {"marzipan", "endless nougat"});
-  EXPECT_EQ(Start().documents.incomplete, 2u);
-  has_better_reader_ = true;
-  std::ofstream(poppler / "pdftotext") << "a new version";
-  EXPECT_EQ(Start().documents.incomplete, 1u);
-  EXPECT_THAT(Uids(ann_, "broken"), ElementsAre(1));
-  EXPECT_THAT(Uids(ann_, "nougat"), ElementsAre(2));
-  EXPECT_THAT(Uids(ann_, "marzipan"), ElementsAre(2));
-  EXPECT_EQ(decoded_, 5);
-}
-
-TEST(DocumentTable, AllFilesWaitAgainWhenTheCharacterMapsArrive) {
-  const store::TestFolder folder;
-  const std::atomic<bool> stop = false;
-  DocumentTable table = DocumentTable::Open(folder / "texts", Database::Mode::kCreate, &stop).value();
-  ASSERT_TRUE(table.AddAttachment(store::AccountId(1), store::MailboxId(1), 1, "digest"));
-  ASSERT_TRUE(table.PutText({.digest = "digest", .state = DocumentState::kComplete, .text = "some"}));
-  EXPECT_TRUE(table.UseReaders({.version = 1}).value());
-  EXPECT_EQ(table.Count()->waiting, 0u);
-  EXPECT_TRUE(table.UseReaders({.version = 1, .has_character_maps = true}).value());
-  EXPECT_EQ(table.ListWaiting(9)->size(), 1u);
-  EXPECT_FALSE(table.UseReaders({.version = 1, .has_character_maps = true}).value());
 }
 
 TEST_F(DocumentIndexTest, DocumentsBeyondTheLimitOfAMessageCountAsIncomplete) {

@@ -71,7 +71,7 @@ DocumentPattern::DocumentPattern(const store::DocumentQuery::Text& text)
     : folded_(mail::FoldForSearch(text.text)), substring_(text.text), is_whole_words_(text.is_whole_words) {}
 
 bool DocumentPattern::IsIn(std::string_view folded) const {
-  return !folded_.empty() && substring_.MatchesFolded(folded) &&
+  return substring_.MatchesFolded(folded) &&
          (!is_whole_words_ || FindWholeWords(folded, folded_) != std::string_view::npos);
 }
 

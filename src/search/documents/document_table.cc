@@ -8,16 +8,14 @@ namespace {
 
 using base::Result;
 
-// Raise it with any change to the tables, or to which parts are documents. All text is then extracted again.
-constexpr std::int64_t kDocumentFormatVersion = 2;
+// Raise it with any change to the tables. All text is then extracted again.
+constexpr std::int64_t kDocumentFormatVersion = 1;
 
 // A `state` is a DocumentState. An attachment repeats that of its document, so that a search reads only one index.
 constexpr const char* kDocumentSchema = R"(
   PRAGMA auto_vacuum = FULL;
   BEGIN;
   CREATE TABLE format (version, folding);
-  CREATE TABLE readers (version, has_character_maps);
-  INSERT INTO readers VALUES (0, 0);
   CREATE TABLE mailboxes (id INTEGER PRIMARY KEY, last_uid, last_message, uid_validity, highest_modseq, messages,
                           account INTEGER);
   CREATE TABLE documents (id INTEGER PRIMARY KEY AUTOINCREMENT, digest TEXT UNIQUE, state INTEGER, postponed INTEGER);
@@ -196,26 +194,6 @@ Result<std::vector<store::AccountId>> DocumentTable::PutText(const ExtractedText
 
 Result<> DocumentTable::ResumePostponed() {
   return database_.Execute("UPDATE documents SET postponed = 0 WHERE state = 0 AND postponed = 1");
-}
-
-Result<bool> DocumentTable::UseReaders(filter::decoder::Readers readers) {
-  filter::decoder::Readers last;
-  RETURN_IF_ERROR(database_.Run("SELECT * FROM readers", {}, [&last](const SqlRow& row) {
-    last = {.version = Uint32In(row, 0), .has_character_maps = row.Number(1) != 0};
-    return false;
-  }));
-  if (readers == last) return false;
-  const bool has_new_maps = readers.has_character_maps && !last.has_character_maps;
-  const auto state_min =
-      static_cast<std::int64_t>(has_new_maps ? DocumentState::kComplete : DocumentState::kIncomplete);
-  for (const char* const sql :
-       {"DELETE FROM texts WHERE document IN (SELECT id FROM documents WHERE state >= ?)",
-        "UPDATE attachments SET state = 0 WHERE state >= ?", "UPDATE documents SET state = 0 WHERE state >= ?"}) {
-    RETURN_IF_ERROR(database_.Run(sql, {state_min}));
-  }
-  RETURN_IF_ERROR(database_.Run("UPDATE readers SET version = ?, has_character_maps = ?",
-                                {readers.version, std::int64_t{readers.has_character_maps ? 1 : 0}}));
-  return true;
 }
 
 Result<> DocumentTable::ReadText(std::int64_t document, const std::function<void(std::string_view)>& visit) {

@@ -14,7 +14,6 @@
 #include <vector>
 
 #include "base/result.h"
-#include "filter/decoder/documents/document_decoder.h"
 #include "search/database.h"
 #include "search/index_file.h"
 #include "store/text_index.h"
@@ -24,7 +23,7 @@ namespace search {
 enum class DocumentState : std::uint8_t {
   kWaiting,
   kComplete,
-  kIncomplete,  // Its text could not be extracted, or only in part. That is final until the readers change.
+  kIncomplete,  // Its text could not be extracted, or only in part. That is final.
 };
 
 struct ExtractedText {
@@ -90,8 +89,6 @@ class DocumentTable {
   // With kWaiting the document is postponed. Returns the accounts that have got a text.
   base::Result<std::vector<store::AccountId>> PutText(const ExtractedText& extracted);
   base::Result<> ResumePostponed();
-  // Lets the documents wait again of which these readers may find more than the last ones. Returns whether they differ.
-  base::Result<bool> UseReaders(filter::decoder::Readers readers);
 
   // `visit` is not called for a document without text.
   base::Result<> ReadText(std::int64_t document, const std::function<void(std::string_view)>& visit);

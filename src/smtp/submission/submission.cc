@@ -294,8 +294,7 @@ std::optional<MissingFields> Submission::FieldsToAdd() const {
       .domain = settings.domain_of_names,
       .reads_authors = checks_authors_ || accounts::MayHaveMailPolicies(context_.services->mail->site_table()),
       .hides_client = hides_client_,
-      .allows_utf8 = transaction_.from().smtputf8,
-      .new_date = kept_.is_dated_anew ? std::optional(now) : std::nullopt};
+      .allows_utf8 = transaction_.from().smtputf8};
 }
 
 std::string Submission::TraceFields(mail::Trace trace) const {

@@ -24,10 +24,9 @@ accounts::PolicyDefaults ConfiguredPolicyOf(const SubmissionSettings& settings);
 
 // Of a mail that the server has kept for a user, and now submits.
 struct KeptMail {
-  std::string id{};            // That it has had from the start.
-  bool is_counted = false;     // CountAhead() has counted it.
-  std::string filed_in{};      // A team whose Sent folder gets the mail from the user's client. Empty: none does.
-  bool is_dated_anew = false;  // Its Date field gets the present time.
+  std::string id{};         // That it has had from the start.
+  bool is_counted = false;  // CountAhead() has counted it.
+  std::string filed_in{};   // A team whose Sent folder gets the mail from the user's client. Empty: none does.
 };
 
 // The steps, in order: CheckSender(), recipients(), BeginMessage(), writing the mail to intake()->NewBody(), Send(). It

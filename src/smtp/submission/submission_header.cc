@@ -7,7 +7,6 @@
 
 #include "mail/address/address_list.h"
 #include "mail/ascii.h"
-#include "mail/header/date.h"
 #include "mail/header/header.h"
 #include "mail/header/submitted_field.h"
 #include "mail/header/valid_header.h"
@@ -92,9 +91,6 @@ std::string SubmissionHeader::Mend() {
     const std::size_t begin = fields.size();
     if (is_signed_) {
       fields.append(field->raw);
-    } else if (missing_.new_date && mail::EqualsIgnoreCase(field->name, "Date")) {
-      const auto zone = mail::ParseDate(field->body).value_or(mail::HeaderDate()).zone;
-      fields += fmt::format("Date: {}\r\n", mail::FormatDate(*missing_.new_date, zone));
     } else {
       mail::AppendSubmitted(*field, completion, fields);
     }

@@ -3,27 +3,24 @@
 #pragma once
 
 #include <cstddef>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "base/clock.h"
 #include "mail/address/address.h"
 
 namespace smtp {
 
 // What a mail gets that has none of its own.
 struct MissingFields {
-  std::string date;                          // As mail::FormatDate has it.
-  std::string message_id;                    // With its angle brackets.
-  std::string author{};                      // The address in a From field; empty: none is added.
-  std::string domain{};                      // Of addresses without one; empty: they stay so.
-  bool reads_authors = true;                 // False: nobody will ask for authors().
-  bool hides_client = false;                 // Fields that tell where the client is are removed (client_fields.h).
-  bool allows_utf8 = false;                  // The client said SMTPUTF8, so fields in UTF-8 are valid.
-  std::optional<base::WallTime> new_date{};  // Replaces the time in a Date field, whose zone stays.
+  std::string date;           // As mail::FormatDate has it.
+  std::string message_id;     // With its angle brackets.
+  std::string author{};       // The address in a From field; empty: none is added.
+  std::string domain{};       // Of addresses without one; empty: they stay so.
+  bool reads_authors = true;  // False: nobody will ask for authors().
+  bool hides_client = false;  // Fields that tell where the client is are removed (client_fields.h).
+  bool allows_utf8 = false;   // The client said SMTPUTF8, so fields in UTF-8 are valid.
 };
 
 // Fed a mail from its first byte, however it is cut, with CRLF line ends. Memory: the header, and the piece of the body

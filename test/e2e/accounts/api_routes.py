@@ -56,7 +56,7 @@ REQUESTS = [
     Request("GET", "/aliases/{address}", HELPDESK),
     Request("POST", "/aliases/{address}/convert", DOMAIN_ADMIN),
     Request("DELETE", "/aliases/{address}", DOMAIN_ADMIN),
-    Request("POST", "/lists", DOMAIN_ADMIN, {"address": "{address}", "members": ["alice@example.test"], "members_only": True}),
+    Request("POST", "/lists", DOMAIN_ADMIN, {"address": "{address}", "members": ["alice@example.test"], "moderation": "everybody"}),
     Request("GET", "/lists", HELPDESK, {"domains": ["{domain}"]}),
     Request("GET", "/lists/{address}", HELPDESK),
     Request("POST", "/lists/{address}/changes", DOMAIN_ADMIN, {"add": ["bob@example.test"]}),

@@ -16,7 +16,7 @@ from fixtures.posthorn_node import wait_until
 from cluster_nodes import PASSWORD
 
 ANN, ART, ARCHIVE, OTTO = "ann@a.test", "art@a.test", "archive@a.test", "otto@b.test"
-MARRIED, TEAM = "ann.lee@a.test", "info@a.test"
+MARRIED = "ann.lee@a.test"
 SETTINGS = "[api]\nrequests_per_second = 10000\n"
 
 
@@ -116,24 +116,6 @@ class OwnerTest(HistoryCase):
         self.posthorn("user", "erase", MARRIED, "--yes")
         self.assertEqual(self.node.call("trace.find", subject="Test results")["mails"], [])
         self.assertEqual(set(map(frozenset, self.seen_by(ANN).values())), {frozenset({"Urgent for the newcomer"})})
-
-    def test_members_who_read_all_of_a_team_see_and_release_its_quarantine(self) -> None:
-        self.start_with(ANN, ART, OTTO)
-        self.posthorn("team", "add", TEAM, ANN, ART)
-        self.posthorn("acl", "revoke", TEAM, ART, "--folder", "INBOX")
-        for subject, account in (("Urgent order", TEAM), ("Urgent and private", ART)):
-            self.receive(subject, account)
-        mail, others = (f"/quarantine/{self.queued(subject)['id']}" for subject in ("Urgent order", "Urgent and private"))
-        of_team, ann = {"address": TEAM}, self.log_in(ANN)
-        for outsider in (self.log_in(ART), self.log_in(OTTO)):
-            for method, route in (("GET", "/quarantine"), ("GET", mail), ("POST", mail + "/release")):
-                outsider.call(method, route, of_team, 403)
-        self.assertEqual(subjects_in(ann.call("GET", "/quarantine", of_team)), {"Urgent order"})
-        self.assertEqual(ann.call("GET", mail, of_team)["subject"], "Urgent order")
-        ann.call("GET", others, of_team, 404)
-        ann.call("DELETE", mail, of_team, 403)
-        ann.call("POST", mail + "/release", of_team)
-        self.await_mail(ANN, "Urgent order", f"Shared/{TEAM}/INBOX")
 
     def test_a_bounce_for_a_removed_sender_goes_to_the_postmaster(self) -> None:
         self.start_with(ANN)

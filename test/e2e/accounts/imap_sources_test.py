@@ -237,7 +237,7 @@ class Sources(unittest.TestCase):
         old.texts = {("INBOX", 4): old.text_of("INBOX", 1), ("Work", 1): old.text_of("INBOX", 2)}
         wanted = {"INBOX": subjects("INBOX", (1, 1, 2, 3)), "Work": ["INBOX 2"]}
         mbox = pathlib.Path(self.node.folder, "some.mbox")
-        mbox.write_text("".join("From a Sat Feb  1 10:00:00 2020\n" + old.text_of("INBOX", uid).replace("\r", "") + "\n" for uid in (2, 1)))
+        mbox.write_text("".join("From a Tue Mar  3 09:00:00 2020\n" + old.text_of("INBOX", uid).replace("\r", "") + "\n" for uid in (2, 1)))
 
         def import_mbox(account: str, *options: str) -> tuple[int, int]:
             counts = json.loads(self.node.run("import", "mbox", account, str(mbox), "--json", *options).stdout)

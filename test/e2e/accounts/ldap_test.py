@@ -224,9 +224,8 @@ class GroupsTest(LdapCase):
     def test_a_post_waits_while_the_directory_cannot_name_the_members(self):
         self.start()
         self.ldap.add(group("all", ["ann", "ben"]))
-        self.assertEqual(log_in(self.node, BEN), ACCEPTED)  # An owner needs an account.
-        self.node.run("list", "add", TEAM, "all@corp.test", "--moderation", "non-members", "--run-by", BEN)
-        submit(self.node, ANN, ANN, TEAM, "of a member")
+        self.node.run("list", "add", TEAM, "all@corp.test", "--moderation", "non-members")
+        submit(self.node, BEN, BEN, TEAM, "of a member")
         self.await_subjects(ANN, "of a member")
         send(self.node, TEAM, "of a stranger")
         wait_until(lambda: "of a stranger" in self.node.run("list", "posts", TEAM).stdout, "the waiting post")

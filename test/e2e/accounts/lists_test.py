@@ -436,7 +436,7 @@ class MixedClusterTest(ListCase):
         self.posthorn("list", "add", TEAM, BOB, "--members-only")
         self.posthorn("list", "add", "all@second.test", ALICE, TEAM)
         # An older node moderates only a list with the fields. An older coordinator adds them, and a newer one refuses.
-        self.node.run("list", "add", "news@example.test", BOB, "--run-by", ALICE, "--moderation", "everybody", check=False)
+        self.node.run("list", "add", "news@example.test", BOB, "--moderation", "everybody", check=False)
         self.assertEqual([row for row in self.rows("list", "list") if row["moderation"] != "nobody" and not row["list_fields"]], [])
         self.assertEqual([self.post("early", ALICE, "all@second.test"), self.post("direct", BOB, TEAM)], [451, 250])
         older.stop()

@@ -180,15 +180,12 @@ class EnrolmentTest(PolicyCase):
 class InvitationsTest(PolicyCase):
     def test_an_import_invites_those_without_a_password_once(self) -> None:
         people = self.file("people.csv", f"Email,Password,Recovery Email\ndana@example.test,, {HOME}\nerik@example.test,,\n"
-                           f"fay@example.test,,{HOME}\ngus@example.test,seven green kettles,\n{BOB},,{HOME}\n")
-        self.posthorn("user", "add", "fay@example.test", "--no-password")
-        self.posthorn("user", "lock", "fay@example.test")
+                           f"fay@example.test,,{CAROL}\ngus@example.test,seven green kettles,\n{BOB},,{HOME}\n")
         done = self.node.run("user", "import", people, "--invite", check=False)
-        self.posthorn("user", "unlock", "fay@example.test")
         self.assertEqual(done.returncode, 1)
         self.assertIn(f"dana@example.test: mailed to {HOME}\nerik@example.test: https://", done.stdout)
         self.assertIn("changed: 2, skipped: 1, failed: 1", done.stdout)
-        self.assertIn("fay@example.test can get no link, because it is locked", done.stderr)
+        self.assertIn(f"fay@example.test: {CAROL} is an address of this site", done.stderr)
         tokens = self.token_in(done.stdout), self.token_in(self.mail_at_home("Choose a password"))
         again = self.posthorn("user", "change-many", "--all", "--invite", "--only-new", "--days", "2", "--yes")
         self.assertRegex(again, r"^fay@example.test: https://\S+\nchanged: 1, skipped: 6, failed: 0")

@@ -26,12 +26,6 @@ def send_as_team(node, account, subject, recipient):
         client.sendmail(TEAM, [recipient], f"From: Info <{TEAM}>\r\nTo: {recipient}\r\nSubject: {subject}\r\n\r\nA mail.\r\n")
 
 
-def rule(name, folder):
-    """It moves mail that has its name as the subject."""
-    condition = {"field": "subject", "test": "is", "value": name}
-    return {"name": name, "match": "all", "conditions": [condition], "action": "move", "target": folder}
-
-
 def flags_in(user, folder):
     return {subject: flags for subject, flags, _ in user.messages(folder)}
 
@@ -74,30 +68,6 @@ class SharedMailboxesTest(Comparison):
         self.alice.act("Archive", "question", "COPY", TEAM_SENT)
         self.node.kill()
         self.assertEqual(self.compare(os.path.join(self.node.folder, "volume.mffs"))[:2], (6, 0))
-
-    def test_members_are_subscribed_to_the_folders_of_a_teams_rule_and_of_an_import(self):
-        self.node.run("team", "add", TEAM, ALICE, BOB)
-        self.node.call("rules.set", address=TEAM, rules=[rule("Orders", "Orders")])
-        send(self.node, message("Orders"), recipients=(TEAM,))
-        self.node.call("mailbox.prepare", address=TEAM, mailbox="Imported")
-        wanted = {f"Shared/{TEAM}/Orders", f"Shared/{TEAM}/Imported"}
-        wait_until(lambda: wanted <= self.alice.folders("LSUB") & self.bob.folders("LSUB"), "the subscriptions")
-
-    def test_rules_follow_their_folder_and_are_named_when_it_is_deleted(self):
-        self.alice.do("CREATE Work/Orders")
-        self.node.run("acl", "grant", ALICE, BOB, "--rights", "admin")
-        self.node.call("rules.set", address=ALICE, rules=[rule("Hers", "Work/Orders/")])
-        self.node.call("rules.set", address=BOB, rules=[rule("His", f"Other Users/{ALICE}/Work/Orders")])
-        self.alice.do("RENAME Work Job")
-        self.node.call("mailbox.rename", address=ALICE, mailbox="Job/Orders", to="Sales")
-        self.assertEqual(self.node.call("rules.show", address=ALICE)["rules"], [rule("Hers", "Sales")])
-        for subject, recipient in (("Hers", ALICE), ("His", BOB)):
-            send(self.node, message(subject), recipients=(recipient,))
-        wait_until(lambda: sorted(self.alice.subjects("Sales")) == ["Hers", "His"], "both mails")
-        for user, command, name in ((self.alice, "RENAME Sales Trash/Sales", "Hers"), (self.alice, "CREATE Sales", None),
-                                    (self.bob, f'DELETE "Other Users/{ALICE}/Sales"', "His")):
-            user.send(f"tag {command}\r\n".encode())
-            self.assertRegex(user.read_through(b"tag ").decode(), rf'tag OK \[ALERT\] .* rule "{name}"' if name else "tag OK")
 
     def test_mbsync_keeps_a_shared_folder_in_step(self):
         self.alice.do("CREATE Plans")

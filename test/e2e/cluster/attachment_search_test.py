@@ -8,7 +8,7 @@ import sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import PATIENCE, run_cluster_tests
 from fixtures.jmap_client import JmapClient
-from fixtures.office_files import MAKERS, MEDIA_TYPES, encrypted_pdf, zipped
+from fixtures.office_files import MAKERS, MEDIA_TYPES, encrypted_pdf
 from fixtures.organisation import ALICE, BOB, CAROL, OrganisationCase
 from fixtures.posthorn_node import wait_until
 
@@ -62,16 +62,6 @@ class AttachmentCase(OrganisationCase):
 
 
 class OneNodeTest(AttachmentCase):
-    def test_a_file_is_read_by_its_bytes_whatever_its_label(self) -> None:
-        self.start()
-        letter = MAKERS["pdf"](["This offer is for Baden-", "Baden alone."])
-        self.put(ALICE, "table", "xls", b"town;count\r\nBaden-Baden;4\r\n")
-        self.put(ALICE, "letter", "doc", letter)
-        self.put(ALICE, "archive", "pdf", zipped({"papers/letter.pdf": letter, "papers/report.docx": REPORT}))
-        self.await_state(state="current", documents=3)
-        self.assertEqual(self.by_imap(ALICE, "BODY", "Baden-Baden"), [1, 2, 3])
-        self.assertEqual(self.across_mailboxes("marzipan"), (["archive"], ""))
-
     def test_old_mail_is_found_in_each_way_until_the_search_is_turned_off(self) -> None:
         self.start(more=f"[search]\n{OFF}\n")
         for ending in ("pdf", "docx", "xlsx", "pptx", "odt"):
@@ -112,35 +102,6 @@ class OneNodeTest(AttachmentCase):
             self.assertEqual(client.error("Email/queryChanges", filter=sought, sinceQueryState=before), "cannotCalculateChanges")
             self.assertEqual(client.call("Email/queryChanges", filter=sought, sinceQueryState=after)["newQueryState"], after)
             self.assertEqual(client.call("Email/queryChanges", sinceQueryState=after)["added"], [])
-
-    def test_the_attachments_that_have_a_word_are_named(self) -> None:
-        self.start()
-        enclosed = email.message_from_bytes(mail_with("Enclosed", "docx", REPORT), policy=email.policy.SMTP)
-        mail = email.message.EmailMessage(email.policy.SMTP)
-        mail.set_content("Marzipan or toffee?")
-        for name, file in (("other.docx", MAKERS["docx"](["Nougat"])), ("report.docx", REPORT)):
-            mail.add_attachment(file, *MEDIA_TYPES["docx"].split("/"), filename=name)
-        mail.add_attachment("Buy marzipan", filename="notes.txt")
-        mail.add_attachment(b"\0", "image", "png", filename="Marzipan.png")
-        mail.add_attachment(enclosed, filename="enclosed.eml")
-        with self.imap(ALICE) as client:
-            client.append("INBOX", "", "", mail.as_bytes())
-        self.await_state(state="current")
-        wait_until(lambda: self.by_imap(ALICE, "BODY", "nougat"), "the text of the documents", PATIENCE)
-        with JmapClient(self.node.ip, self.https_port, ALICE, PASSWORD) as jmap:
-            found = jmap.call("Email/get", ids=jmap.call("Email/query")["ids"], properties=["attachments"])["list"][0]
-            names = {part["partId"]: part["name"] for part in found["attachments"]}
-            for sought, expected in (({"text": "marzipan"}, ["report.docx", "notes.txt", "Marzipan.png", "enclosed.eml"]),
-                                     ({"text": "nougat toffee"}, ["other.docx"]),
-                                     ({"text": '"marzipan report"'}, ["report.docx", "enclosed.eml"]),
-                                     ({"attachmentName": "marzipan"}, ["Marzipan.png"]),
-                                     ({"text": "toffee"}, []),
-                                     ({"subject": "marzipan"}, []),
-                                     ({"operator": "NOT", "conditions": [{"text": "nougat"}]}, [])):
-                part_ids = jmap.call("Email/findAttachments", emailId=found["id"], filter=sought)["partIds"]
-                self.assertEqual([names[one] for one in part_ids], expected, sought)
-        with JmapClient(self.node.ip, self.https_port, BOB, PASSWORD) as jmap:
-            self.assertEqual(jmap.error("Email/findAttachments", emailId=found["id"], filter={"text": "marzipan"}), "notFound")
 
     def test_a_search_across_mailboxes_reads_deleted_mail_and_says_what_it_could_not_read(self) -> None:
         self.start(more=f'[filter]\npoppler_folder = "{self.folder}"\n')

@@ -61,33 +61,6 @@ class ListsTest(ConsoleCase):
         self.do_dialog("Subscribe again", {}, "Subscribe again")
         self.see_no_more("Unsubscribed")
 
-    def test_the_help_desk_is_offered_only_what_it_may_do(self) -> None:
-        self.start_site()
-        self.add(CAROL)
-        self.posthorn("role", "set", CAROL, "helpdesk")
-        self.posthorn("list", "add", TEAM, ALICE, "--run-by", BOB, "--moderation", "everybody")
-        self.receive("Summer party", TEAM)
-        wait_until(lambda: self.rows("list", "posts", TEAM), "the post")
-        self.log_in(CAROL)
-        self.open_page(f"accounts/{BOB}/my_lists", "Summer party")
-        self.assertEqual(self.browser.count("main .card :is(button, select)"), 0)
-        self.open_page("footers", f"{BOB} gets none")
-        self.assertEqual(self.browser.count("main [role=alert]"), 0)
-
-    def test_a_list_takes_an_accounts_mail_only_after_a_question(self) -> None:
-        self.start_site()
-        self.log_in(ALICE)
-        self.open_page("lists", "no mailing lists yet")
-        self.fill_dialog("Add a mailing list", {"Address": BOB, "Members": ALICE, "Owners (optional)": "nobody@example.test"})
-        self.see("There is no account nobody@example.test.", "dialog")
-        self.enter({"Owners (optional)": ""})
-        self.press("Save")
-        self.see(f"The account {BOB} would get no more mail", "dialog")
-        self.assertEqual(self.rows("list", "list"), [])
-        self.enter({f"Take the mail away from the account {BOB}": True})
-        self.press("Save")
-        self.see(BOB, "main table")
-
     def test_the_posts_of_a_plain_members_only_list_can_be_opened(self) -> None:
         self.start_site()
         self.posthorn("list", "add", TEAM, ALICE, "--members-only")

@@ -25,14 +25,11 @@ class LoginPolicyTest(ConsoleCase):
     def invite_after_an_import(self) -> None:
         self.go("Accounts")
         people = f"address,recovery address\ndana@example.test,dana@far.test\nerik@example.test,\nfay@example.test,{BOB}\n"
-        self.fill_dialog("Import accounts", {"File": self.file("wrong.csv", people)}, "Import")
-        self.see(f"4: its recovery address: {BOB} is an address of this site", "dialog")
-        self.enter({"File": self.file("people.csv", people.replace(BOB, ""))})
-        self.press("Import")
+        self.fill_dialog("Import accounts", {"File": self.file("people.csv", people)}, "Import")
         self.see("Accounts created: 3.", "dialog")
         self.judge_sizes("invite-imported")
         self.press("Invite")
-        self.see("Mailed: 1. To hand over: 2. Skipped: 0. Failed: 0.", "dialog")
+        self.see("Mailed: 1. To hand over: 1. Skipped: 0. Failed: 1.", "dialog")
         self.judge_sizes("invite-results")
         self.press("Close")
 
@@ -45,7 +42,7 @@ class LoginPolicyTest(ConsoleCase):
         self.press("Invite users")
         self.see("Selected accounts: 4. Your own account is left out.", "dialog")
         self.press("Invite")
-        self.see("Mailed: 0. To hand over: 0. Skipped: 4. Failed: 0.", "dialog")
+        self.see("Mailed: 0. To hand over: 1. Skipped: 3. Failed: 0.", "dialog")
         self.press("Close")
 
     def meet_the_deadline(self) -> None:

@@ -32,7 +32,7 @@ class TeamsTest(ConsoleCase):
         self.answer_for_a_sick_colleague()
 
     def edit_a_list_beside_somebody_else(self) -> None:
-        self.posthorn("list", "add", STAFF, ALICE, BOB, "--owner", ALICE, "--members-only", "--sender", "@old.test")
+        self.posthorn("list", "add", STAFF, ALICE, BOB, "--owner", ALICE, "--sender", "@old.test")
         self.open_page("lists", STAFF)
         self.fill_dialog("Add a mailing list", {"Address": STAFF, "Members": CAROL})
         self.see("exists already", "dialog")
@@ -92,13 +92,6 @@ class TeamsTest(ConsoleCase):
         self.enter({"Mailbox": TEAM})
         self.see("An order", "main")
         self.judge_sizes("teams-search")
-        self.receive("An urgent order", TEAM)
-        wait_until(lambda: self.node.call("quarantine.list", address=TEAM)["mails"], "the quarantined mail")
-        self.open_page("quarantined", "My own")
-        self.enter({"Mailbox": TEAM})
-        self.see("An urgent order", "main table")
-        self.press("Release")
-        self.await_mail(BOB, "An urgent order", f"Shared/{TEAM}/INBOX")
         self.open_page("away", "Keep a copy here")
         self.see("My own", "main")
         self.enter({"Mailbox": TEAM})

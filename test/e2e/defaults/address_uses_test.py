@@ -80,8 +80,7 @@ class UsesTest(OrganisationCase):
             for method, path, arguments in requests:
                 with self.subTest(address=address, path=path, arguments=arguments):
                     self.own.call(method, path, arguments, status)
-        self.own.call("POST", "/lists", {"address": MINE, "owner": "none", "owners": ["none"], "members": [BOSS], "senders": ["@b.test"],
-                                         "members_only": True})
+        self.own.call("POST", "/lists", {"address": MINE, "owner": "none", "owners": ["none"], "members": [BOSS], "senders": ["@b.test"]})
         self.own.call("POST", "/aliases", {"address": "help@example.test", "targets": [BOSS, "pat@far.test"]})
         self.own.call("POST", f"{account}/forwarding", {"to": [BOSS]})
         for word in ("none", "inherit"):
@@ -160,12 +159,10 @@ class UsesTest(OrganisationCase):
 
     def test_an_approval_opens_no_closed_list_of_another_domain(self):
         self.own.call("POST", "/aliases", {"address": "any-*@example.test", "targets": [BOARD], "pattern": True})
-        self.add(moderator := "dave@example.test")
         subjects = []
         for number, way in enumerate((BOARD, "any-name@example.test")):
             address = f"moderated{number}@example.test"
-            self.own.call("POST", "/lists", {"address": address, "members": [CAROL], "moderation": "everybody", "owner": ALICE,
-                                             "owners": [moderator]})
+            self.own.call("POST", "/lists", {"address": address, "members": [CAROL], "moderation": "everybody", "owner": ALICE})
             for author in (ALICE, BOB):
                 subjects.append(f"{number} of {author}")
                 self.assertEqual(self.submit(subjects[-1], author, address), 250)

@@ -46,7 +46,7 @@ class LegalSearchTest(unittest.TestCase):
         self.assertFalse((self.case / "INCOMPLETE.txt").exists())
 
     def test_a_file_that_could_decide_a_match_and_cannot_be_read_is_named_and_fails_the_command(self):
-        self.store([mail_with("Offer", "offer.pdf", encrypted_pdf()), mail_with("Terms", "terms.docx", MAKERS["docx"](["Terms"])[:40]),
+        self.store([mail_with("Offer", "offer.pdf", encrypted_pdf()), mail_with("Terms", "terms.docx", b"damaged"),
                     mail_with("Known", "known.pdf", encrypted_pdf(), "About heron.")])
         for command in (["search"], ["export", str(self.case)]):
             result = self.site.run("compliance", *command, "--text", "heron", check=False)
@@ -58,7 +58,7 @@ class LegalSearchTest(unittest.TestCase):
 
     def test_each_file_without_a_decoder_is_named_in_stored_and_deleted_mail(self):
         names = ["books.zip", *(f"file{n}.{'png' if n % 5 else 'docx'}" for n in range(250))]  # These need several pages.
-        self.store([*(mail_with("Unread", name, b"\0bytes") for name in names), mail_with("Known", "known.zip", b"\0bytes", "A heron.")])
+        self.store([*(mail_with("Unread", name, b"bytes") for name in names), mail_with("Known", "known.zip", b"bytes", "A heron.")])
         with self.site.imap() as client:
             client.select("INBOX")
             client.store("2", "+FLAGS", "\\Deleted")

@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """Identity, EmailSubmission and VacationResponse (RFC 8621 §6 to §8), and mail that waits on the server."""
 
-import concurrent.futures
 import datetime
 import email
 import os
@@ -21,7 +20,6 @@ from storage.volume_text import contains
 from cluster_nodes import ClusterNode, await_fronts, settle
 
 DAVE, TEAM, ALIAS = "dave@example.test", "info@example.test", "al@example.test"
-HOLD = "envelope/mailFrom/parameters"
 
 
 def utc_in(seconds: float) -> str:
@@ -294,64 +292,6 @@ class SendingTest(SendingCase):
             reply = next(mail for mail in self.mails(DAVE).values() if mail["Subject"] == "Away")
             self.assertEqual([str(part.get_payload()).split() for part in reply.walk() if not part.is_multipart()],
                              [["Back", "soon", "C."], ["<p>Back", "<b>soon</b></p><p>C.</p>"]])
-
-    def test_two_devices_change_a_scheduled_mail(self) -> None:
-        devices = [self.begin(), self.writer(CAROL)]
-        carol = devices[0]
-
-        def at_once(submission: str, patch: Json, **arguments: str) -> list[Json]:
-            call = ("EmailSubmission/set", {"update": {submission: patch}, **arguments})
-            with concurrent.futures.ThreadPoolExecutor() as pool:
-                return list(pool.map(lambda device: device.request(call)[0][1], devices))
-
-        def change(submission: str, patch: Json) -> Json:
-            answer = carol.ask("EmailSubmission/set", update={submission: patch})
-            return dict((answer["updated"] or answer["notUpdated"])[submission] or {})
-
-        with self.subTest("only one cancels in a state"):
-            for number in range(20):
-                canceled = carol.send(f"canceled {number}", DAVE, delay=HOUR)
-                answers = at_once(canceled, {"undoStatus": "canceled"}, ifInState=carol.ask("EmailSubmission/get")["state"])
-                self.assertEqual(sorted(answer.get("type", "") for answer in answers), ["", "stateMismatch"])
-
-        with self.subTest("both send it now"):
-            offer, later = carol.send("offer", DAVE, delay=HOUR), utc_in(5 * HOUR)
-            self.assertEqual(change(offer, {HOLD: {"HOLDUNTIL": later}}), {"sendAt": later})
-            for patch in ({HOLD: {"HOLDUNTIL": utc_in(400 * 24 * HOUR)}}, {"envelope/mailFrom/email": BOB}, {"envelope": None},
-                          {"envelope/rcptTo": [{"email": BOB}]}, {HOLD: None, "undoStatus": "canceled"}):
-                self.assertEqual(change(offer, patch)["type"], "invalidProperties", patch)
-            self.assertEqual(carol.submission(offer)["sendAt"], later)
-            at_once(offer, {HOLD: None})
-            self.assertEqual(carol.await_end(offer), {DAVE: "yes"})
-            self.assertEqual(change(offer, {HOLD: None}), {})
-            for gone in offer, canceled:
-                self.assertEqual(change(gone, {HOLD: {"HOLDFOR": "1"}})["type"], "cannotUnsend")
-            self.assertEqual(self.subjects_of(DAVE), ["offer"])
-
-    def test_a_reply_marks_the_copy_of_those_in_whose_name_it_leaves(self) -> None:
-        carol = self.begin()
-        self.posthorn("team", "add", TEAM, CAROL, DAVE)
-        self.posthorn("alias", "add", ALIAS, TEAM)
-        accounts = {CAROL: carol.account, TEAM: carol.account_of(TEAM)}
-
-        def marks(subject: str) -> dict[str, bool]:
-            return {address: "$answered" in one["keywords"] for address, account in accounts.items()
-                    for one in carol.call("Email/get", accountId=account, properties=["subject", "keywords"])["list"]
-                    if one["subject"] == subject}
-
-        rows = ((CAROL, {CAROL: True, TEAM: False}), (TEAM, {CAROL: False, TEAM: True}), (ALIAS, {CAROL: False, TEAM: True}),
-                (CAROL, {TEAM: True}))
-        for number, (sender, expected) in enumerate(rows):
-            subject, message_id = f"question {number}", f"<{number}@far.test>"
-            for recipient in expected:
-                self.deliver("", recipient, text=f"From: {BOB}\r\nMessage-ID: {message_id}\r\nSubject: {subject}\r\n\r\nWell?\r\n")
-            wait_until(lambda: len(marks(subject)) == len(expected), "the question")
-            reply = carol.draft(f"From: {sender}\r\nIn-Reply-To: {message_id}\r\nSubject: answer {number}")
-            carol.await_end(carol.create(carol.record("", BOB, sender=sender) | {"emailId": reply})["id"])
-            self.assertEqual(marks(subject), expected, sender)
-        self.await_queue(self.node, TEAM)
-        self.assertEqual([mail["Sender"] for mail in self.mails(DAVE, f"Shared/{TEAM}/Sent").values()], [f"<{CAROL}>"] * 2)
-        self.assertEqual([mail["Sender"] for mail in self.mails(BOB).values()], [None] * 4)
 
     def test_restores_hold_what_waits(self) -> None:
         carol = self.begin()

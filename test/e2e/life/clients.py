@@ -29,7 +29,6 @@ ATTACHMENT_BYTES = {"offer": 200_000, "film": 3_000_000}  # All mails of such a 
 SYSTEM_FLAGS = {"$answered": "\\Answered", "$draft": "\\Draft", "$flagged": "\\Flagged", "$seen": "\\Seen"}
 LOGIN_NOTICE = "An administrator has logged in to your account"
 FINDING_NOTICE = "Posthorn at "
-POST_NOTICE = " waiting for moderated-"
 
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE  # The nodes' certificates are self-signed.
@@ -52,7 +51,7 @@ def is_invitation(mail):
 
 def is_left_out(mail):
     """The model has none of the mails that the site writes itself."""
-    return mail == LOGIN_NOTICE or mail.startswith(FINDING_NOTICE) or POST_NOTICE in mail or is_invitation(mail)
+    return mail == LOGIN_NOTICE or mail.startswith(FINDING_NOTICE) or is_invitation(mail)
 
 
 def persist(attempt, before_retry=lambda: None):

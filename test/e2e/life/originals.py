@@ -11,7 +11,6 @@ ADDED_FIELDS = re.compile(rb"((Return-Path|Delivered-To|X-Original-To|Received|A
                           rb"|X-Envelope-(From|To)|X-Spam-(Flag|Status)|X-Sieve-Redirected-From):[^\r\n]*\r\n([ \t][^\r\n]*\r\n)*)*")
 # A list with moderation or List- fields puts these at the end of the header.
 LIST_FIELDS = re.compile(rb"(List-Id: .*\r\n(List-(Post|Owner|Help): .*\r\n){3}Precedence: list\r\n)?X-Loop: .*\r\n")
-DATE = re.compile(rb"(?<=\nDate: )[^\r]*")
 CLOCK_SLACK_SECONDS = 2
 
 
@@ -21,7 +20,6 @@ class Originals:
     def __init__(self):
         self.senders = {}  # By mail. The others are from STRANGER.
         self.footers = {}  # By mail: what the server adds to its text.
-        self.rescheduled = set()  # The mails that leave with another Date than they were written with.
         self.sent_at = {}  # When each mail was first handed over.
         self.first_reads = {}  # By the origin of a Copy and the name of the property.
 
@@ -37,8 +35,6 @@ class Originals:
         assert subject, f"nobody has sent this: {text[:1500]}"
         mail = subject[1].decode()
         sent = b"" if is_left_out(mail) else text_of(mail, self.senders.get(mail, STRANGER)) + self.footers.get(mail, b"")
-        if mail in self.rescheduled:
-            text, sent = (DATE.sub(b"", one, count=1) for one in (text, sent))
         is_whole = is_left_out(mail) or LIST_FIELDS.sub(b"", text[ADDED_FIELDS.match(text).end():]) == sent
         assert is_whole, f"{mail!r} is damaged, or nobody has sent it: {text[:1500]}"
         return mail

@@ -22,8 +22,7 @@ from life.player import play
 
 FIRST_USERS = 3
 OPERATIONS_PER_LIFE = 80
-TOUR_ATTEMPTS = 40
-LOOKAHEAD_MAX = 8  # Trying all repeats at each step of a dead end would take minutes.
+TOUR_ATTEMPTS = 20
 REPEAT_STEPS_MAX = 2  # A tour has each longer operation only once.
 SETTINGS = hypothesis.settings(max_examples=1000, stateful_step_count=300, deadline=None, database=None, report_multiple_bugs=False,
                                suppress_health_check=list(hypothesis.HealthCheck), verbosity=hypothesis.Verbosity.quiet,
@@ -55,7 +54,7 @@ def plan_tour(founded, names, rng):
             if not missing:
                 return life
             # If no missing operation applies, repeat one after which one does, or else any.
-            preparing = (later for later in itertools.islice(repeats_after(life), LOOKAHEAD_MAX) if any(lives_after(later, missing)))
+            preparing = (later for later in repeats_after(life) if any(lives_after(later, missing)))
             life = next(itertools.chain(lives_after(life, missing), preparing, repeats_after(life)))
     raise AssertionError(f"these operations are never applicable: {missing}")
 

@@ -130,8 +130,7 @@ class Forwarding(unittest.TestCase):
         node.run("forwarding", "set", "cy@example.test", "who@far.test", "--no-copy")
         node.run("list", "add", "club@example.test", "who@far.test")
         node.run("list", "add", "talk@example.test", "who@far.test", "--list-fields")
-        node.run("list", "add", "news@example.test", "who@far.test", "--moderation", "non-members", "--sender", "clerk@bank.test",
-                 "--run-by", "cy@example.test")
+        node.run("list", "add", "news@example.test", "who@far.test", "--moderation", "non-members", "--sender", "clerk@bank.test")
         for address in (f"{name}@example.test" for name in ("info", "cy", "club", "talk", "news")):
             self.assertEqual(say(node, "clerk@bank.test", address, TEXT.format("statement").replace(ANN, "clerk@bank.test")), 250)
             taken = self.next_mail()

@@ -47,8 +47,7 @@ NOT_STORED = {"src/cluster/peer/hello.h", "src/cluster/map/user_map.h", "src/fil
               "src/gateway/rpc.h", "src/gateway/mixed_versions/entry_versions.h", "src/gateway/mail_access.cc",
               "src/app/transfer/pst_file.cc", "src/accounts/lifecycle/placeholder_grants.h"}
 WITHOUT_GOLDEN = {"src/mail/envelope/spool_file.cc", "src/mffs/check/undo_file.cc", "src/search/index_file.cc",
-                  "src/search/documents/document_table.cc", "src/filter/decoder/documents/document_decoder.cc",
-                  "src/replog/chunks/chunk_rows.h"}  # versions.md says why.
+                  "src/search/documents/document_table.cc", "src/replog/chunks/chunk_rows.h"}  # versions.md says why.
 
 
 @contextlib.contextmanager

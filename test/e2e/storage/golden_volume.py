@@ -536,13 +536,11 @@ def write_dav(name):
 def write_lists(name):
     """One post waits. Of another, which was approved, the copy for an outside member is in the queue.
 
-    The list loses its owner, whom each start would remind.
+    The list has no owner, whom each start would remind.
     """
     with golden_node() as node:
         start(node)
-        node.run("user", "add", owner := "owner@example.test", "--no-password")
-        node.run("list", "add", MODERATED, ALICE, BOB, "pat@far.test", "--moderation", "everybody", "--list-fields", "--run-by", owner)
-        node.run("user", "remove", owner, "--purge", "--yes")
+        node.run("list", "add", MODERATED, ALICE, BOB, "pat@far.test", "--moderation", "everybody", "--list-fields")
         for subject in ("approved", "waiting"):
             send(node, message(subject), recipients=(MODERATED,))
         wait_until(lambda: len(rows(node, "list", "posts", MODERATED)) == 2, "the posts")

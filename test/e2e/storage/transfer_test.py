@@ -1,8 +1,6 @@
 """Mail moved into and out of a real node: `posthorn import` and `posthorn export`, seen by IMAP and POP3 clients."""
 
 import contextlib
-import email
-import email.policy
 import glob
 import gzip
 import hashlib
@@ -11,7 +9,6 @@ import json
 import os
 import poplib
 import re
-import select
 import shutil
 import signal
 import smtplib
@@ -30,7 +27,6 @@ from fixtures.outgoing_mail import queue_is_empty
 from fixtures.posthorn_node import POSTHORN, ROOT, Node, message, wait_until
 from fixtures.run_tests import long_test
 from fixtures.terminal import progress_of
-from storage import pst_file as pst
 from storage.pst_file import pst_file, pst_item, pst_mail
 from storage.volume_text import damage
 
@@ -40,10 +36,6 @@ PASSWORD = "posthorn"
 SLOW_DISK = "bytes_per_second = 500000"
 VALIDITY = 1262234910  # 0x4b3c2d1e
 BASE_DATE = 1700000000
-
-
-def parsed(text):
-    return email.message_from_bytes(text, policy=email.policy.default)
 
 
 def mail_text(number, size=200):
@@ -463,10 +455,10 @@ class TransferTest(unittest.TestCase):
         os.mkdir(self.path("scratch"))
         self.enterContext(unittest.mock.patch.dict(os.environ, TMPDIR=self.path("scratch")))
         node = self.node()
-        self.assertIn("tasks, notes, contact groups and settings: 1 item", node.run("import", "mbox", ALICE, path).stderr)
+        self.assertIn('left out 1 items of the folder "Tasks"', node.run("import", "mbox", ALICE, path).stderr)
         self.assertEqual(self.subjects(node), {"INBOX": ["new", "read"], "INBOX/.Old": ["filed"], "Sent": ["sent"], "Trash": ["deleted"]})
         self.assertEqual(self.flags(node), [{"\\Seen"}, set()])
-        self.assertEqual(parsed(self.mails(node)[1][2]).get_content(), "Grüße\r\nFrom here on\r\n")
+        self.assertIn("Grüße\r\nFrom here on\r\n".encode(), self.mails(node)[1][2])
         self.assertIn("5 were there already", node.run("import", "mbox", ALICE, path).stdout)
 
         def refusal(data):
@@ -475,172 +467,28 @@ class TransferTest(unittest.TestCase):
             return done.stderr
 
         self.assertIn("cut off", refusal(whole[:-100]))
-        self.assertIn("is damaged; repair", refusal(whole[:1024].ljust(len(whole), b"\0")))
+        self.assertIn("readpst failed", refusal(whole[:1024].ljust(len(whole), b"\0")))
+        os.environ["PATH"] = self.path("bin")
+        self.assertIn("install the package pst-utils", refusal(whole))
         self.assertIn("there is no account", node.run("import", "mbox", "eve@example.test", path, check=False).stderr)
-        self.assertEqual(os.listdir(self.path("scratch")), [])
-        # The first mail's heap loses its signature.
-        at = whole.rindex(b"\xec\xbc", 0, whole.index("read".encode("utf-16-le")))
-        self.assertIn("damaged or too large: 1 item", refusal(whole[:at] + b"\0" + whole[at + 1:]))
-        self.assertEqual(self.subjects(node, BOB)["INBOX"], ["new"])
-
-    def test_mail_of_a_pst_file_that_has_lost_its_folder_is_counted(self):
-        writer = pst.Writer()
-        writer.add_node(writer.new_id(4), 0x7002, pst_mail("lost"))
-        done = self.node().run("import", "mbox", ALICE, self.write("a.pst", pst_file({"Inbox": [pst_mail("kept")]}, writer)))
-        self.assertIn("in no folder that Outlook shows: 1 item", done.stderr)
-
-    def test_a_pst_file_brings_recipients_attachments_and_flags(self):
-        def person(kind, name, address):
-            return {pst.RECIPIENT_TYPE: kind, pst.NAME: name, pst.ADDRESS: f"/O=FIRM/CN={name}", pst.SMTP_ADDRESS: address}
-
-        def attached(mail):
-            return {pst.ATTACH_METHOD: 5, pst.ATTACH_DATA: mail}
-
-        offer = {pst.ATTACH_METHOD: 1, pst.ATTACH_NAME: "offer.pdf", pst.ATTACH_DATA: b"%PDF\0"}
-        inner = {**pst_mail("inner"), pst.RECIPIENTS: [person(1, "Alice", ALICE)], pst.ATTACHMENTS: [offer, attached(pst_mail("core"))]}
-        sent = {**pst_item("IPM.Note", "outer"), pst.AUTHOR_NAME: "A.", pst.AUTHOR_ADDRESS: "/o=Firm/cn=Alice", pst.SENT: BASE_DATE,
-                pst.FLAGS: 1, pst.LAST_VERB: 102, pst.CATEGORIES: ["Red category", "Tax"], pst.ATTACHMENTS: [attached(inner), offer],
-                pst.RECIPIENTS: [person(1, "Bob", BOB), person(2, "Sales", "none"), person(3, "Pat", "pat@example.org")]}
-        node = self.node()
-        done = node.run("import", "mbox", ALICE, self.write("a.pst", pst_file({"Inbox": [sent]})))
-        self.assertIn("INBOX: in 1 mail a recipient has only a name", done.stderr)
-        ((flags, _, text),) = self.mails(node).values()
-        self.assertEqual(flags, {"\\Seen", "\\Answered", "Red_category", "Tax"})
-        self.assertIn(f'From: "A." <{ALICE}>\r\nTo: Bob <{BOB}>\r\nCc: Sales <>\r\nBcc: Pat <pat@example.org>\r\n'.encode(), text)
-        parts = list(parsed(text).walk())
-        self.assertEqual([part["Subject"] for part in parts if part["Subject"]], ["outer", "inner", "core"])
-        self.assertEqual([part.get_content() for part in parts if part.get_filename() == "offer.pdf"], [b"%PDF\0"] * 2)
-
-    def node_after_readpst(self, folders):
-        os.mkdir(self.path("earlier"))
-        subprocess.run(["readpst", "-q", "-D", "-e", "-8", "-o", self.path("earlier"), self.write("a.pst", pst_file(folders))], check=True)
-        node = self.node()
-        node.run("import", "mbox", ALICE, self.path("earlier"))
-        return node
-
-    def import_pst(self, node, folders, *options):
-        """Returns how many mails were imported, mended, and there already."""
-        done = json.loads(node.run("import", "mbox", ALICE, self.write("a.pst", pst_file(folders)), "--json", *options).stdout)
-        return done["imported"], done["mended"], done["were_there"]
-
-    def test_a_pst_import_mends_what_readpst_has_composed(self):
-        def sent(subject):
-            return {**pst_item("IPM.Note", subject), pst.AUTHOR_NAME: "Alice", pst.SENT: BASE_DATE, pst.BODY: "Text", pst.LAST_VERB: 102}
-
-        draft = {**pst_item("IPM.Note", "draft"), pst.BODY: "No date", pst.FLAGS: 8}
-        folders = {"Inbox": [pst_mail("read", True), sent("twice"), sent("moved"), draft], "Work": [sent("twice"), sent("twice")]}
-        node = self.node_after_readpst(folders)
-        client = self.imap(node)
-
-        def find(subject):
-            return client.uid("SEARCH", "SUBJECT", subject)[1][0].decode()
-
-        client.select("INBOX")
-        client.uid("STORE", find("read"), "FLAGS", "(\\Flagged)")
-        client.uid("MOVE", find("moved"), "Trash")
-        folders["Inbox"].append(pst_mail("new"))
-        before = self.mails(node)
-        self.assertEqual(self.import_pst(node, folders, "--dry-run"), (7, 6, 0))
-        self.assertEqual(self.mails(node), before)
-        self.assertEqual(self.import_pst(node, folders), (1, 6, 0))
-        wanted = {"INBOX": ["draft", "new", "read", "twice"], "Trash": ["moved"], "Work": ["twice", "twice"]}
-        self.assertEqual(self.subjects(node), wanted)
-        ((flags, _, text),) = self.mails(node, "Trash").values()
-        self.assertEqual(("\\Answered" in flags, b"MAILER-DAEMON" in text), (True, False))
-        client.select("Trash")
-        client.uid("MOVE", find("moved"), "Junk")
-        self.assertEqual(self.import_pst(node, folders, "--dry-run"), (7, 0, 7))
-        self.assertEqual(self.import_pst(node, folders), (0, 0, 7))
-        wanted["Junk"] = wanted.pop("Trash")
-        self.assertEqual(self.subjects(node), wanted)
-        self.assertIn({"\\Flagged"}, self.flags(node))
-
-    def test_mending_keeps_a_mail_that_the_file_has_only_in_part_or_not_at_all(self):
-        offer = {pst.ATTACH_METHOD: 1, pst.ATTACH_NAME: "offer.pdf", pst.ATTACH_DATA: b"%PDF"}
-        damaged = {**pst_mail("offer"), pst.FLAGS: 0x10}
-        node = self.node_after_readpst({"Inbox": [{**damaged, pst.ATTACHMENTS: [offer]}, {**pst_mail("Да"), pst.BODY: "Один"}]})
-        before = self.mails(node)
-        path = self.write("a.pst", pst_file({"Inbox": [damaged, {**pst_mail("Нет"), pst.BODY: "Два"}]}))
-        done = node.run("import", "mbox", ALICE, path, check=False)
-        self.assertEqual(done.returncode, 1)
-        self.assertIn('"offer": it stays as the earlier import left it', done.stderr)
-        after = self.mails(node)
-        self.assertEqual(({uid: after.get(uid) for uid in before}, len(after)), (before, 3))
-
-    def test_a_mail_is_mended_only_once(self):
-        folders = {"Inbox": [pst_mail("to myself")], "Work": [pst_mail("to myself")]}
-        node = self.node_after_readpst(folders)
-        self.assertEqual(self.import_pst(node, folders, "--mailbox", "INBOX"), (0, 1, 0))
-        self.assertEqual(self.import_pst(node, folders, "--mailbox", "INBOX"), (0, 0, 1))
-        self.assertEqual(self.import_pst(node, folders), (0, 1, 1))
-        self.assertEqual(self.subjects(node), {"INBOX": ["to myself"], "Work": ["to myself"]})
-
-    def test_an_interrupted_mending_is_finished(self):
-        folders = {"Inbox": [pst_mail("twice"), pst_mail("twice")]}
-        node = self.node_after_readpst(folders)
-
-        def relay_until_an_expunge(listener):
-            with listener:
-                while True:
-                    with listener.accept()[0] as command, socket.socket(socket.AF_UNIX) as real:
-                        real.connect(os.path.join(node.folder, "control.sock"))
-                        while data := (ready := select.select([command, real], [], [])[0][0]).recv(1 << 16):
-                            if b"mailbox.expunge" in data:
-                                return listener.close()
-                            (real if ready is command else command).sendall(data)
-
-        listener = socket.create_server(self.path("relay.sock"), family=socket.AF_UNIX)
-        threading.Thread(target=relay_until_an_expunge, args=(listener,), daemon=True).start()
-        subprocess.run([POSTHORN, "--socket", self.path("relay.sock"), "import", "mbox", ALICE, self.path("a.pst")],
-                       capture_output=True, timeout=60, check=False)
-        self.assertEqual(len(self.mails(node)), 3)
-        self.assertEqual(self.import_pst(node, folders), (0, 1, 1))
-        self.assertEqual([b"LibPST" in text for _, _, text in self.mails(node).values()], [False, False])
-
-    def test_a_saved_message_that_is_in_its_folder_already_is_skipped(self):
-        node = self.node()
-        text = b"From: pat@example.org\nDate: Tue, 14 Nov 2023 22:13:20 +0000\nSubject: saved\n\nText\n"
-        node.run("import", "mbox", ALICE, self.write("a.mbox", b"From pat Mon Jan  5 10:00:00 2026\n" + text + b"\n"))
-        node.run("import", "mbox", ALICE, self.write("a.eml", text))
-        self.assertEqual(self.subjects(node), {"INBOX": ["saved"]})
-
-    def test_equal_mails_of_different_dates_all_arrive(self):
-        node = self.node()
-        for days in ((3, 9), (5,), (3, 7, 9)):
-            alarms = b"".join(b"From ups Mon Jan %2d 10:00:00 2026\nSubject: Power lost\n\nOn battery.\n\n" % day for day in days)
-            node.run("import", "mbox", ALICE, self.write("month.mbox", alarms))
-        self.assertEqual(self.status(node, "INBOX")["MESSAGES"], 4)
-
-    def test_readpst_is_confined_when_it_unpacks_calendars(self):
-        node = self.node()
-        path = self.write("other.pst", pst_file({}))
-        os.mkdir(self.path("scratch"))
-        self.enterContext(unittest.mock.patch.dict(os.environ, TMPDIR=self.path("scratch"), PATH=self.path("bin")))
-
-        def refusal():
-            done = node.run("calendar", "import", ALICE, self.write("a.pst", pst_file({})), check=False)
-            self.assertEqual(done.returncode, 1)
-            return done.stderr
-
-        self.assertIn("install the package pst-utils", refusal())
         # This stand-in for readpst fails with a list of what it was allowed to do.
         os.chmod(self.write("bin/readpst", f"""#!/usr/bin/perl
 my ($folder, $pst) = @ARGV[-3, -1];
 print map(open(F, $_) ? 1 : 0, "<$pst", ">$folder/a", ">>$pst", "<{path}", ">$folder/../a"), unlink("$folder/a");
 exit 3;
 """.encode()), 0o755)
-        self.assertIn('"110000"', refusal())
+        self.assertIn('"110000"', refusal(whole))
         self.assertEqual(os.listdir(self.path("scratch")), [])
 
-    def test_an_interrupted_import_of_calendars_leaves_no_file_behind(self):
+    def test_an_interrupted_pst_import_leaves_no_mail_behind(self):
         node = self.node()
         os.mkdir(self.path("scratch"))
         os.chmod(self.write("bin/readpst", b'#!/usr/bin/perl\nopen(F, ">$ARGV[-3]/1.eml");\nsleep 60;\n'), 0o755)
-        command = [POSTHORN, "--config", node.config, "calendar", "import", ALICE, self.write("a.pst", pst_file({}))]
+        command = [POSTHORN, "--config", node.config, "import", "mbox", ALICE, self.write("a.pst", pst_file({}))]
         environment = {**os.environ, "PATH": self.path("bin"), "TMPDIR": self.path("scratch")}
         for number in (signal.SIGTERM, signal.SIGKILL):
             with subprocess.Popen(command, env=environment, start_new_session=True) as running:
-                wait_until(lambda: any(files for _, _, files in os.walk(self.path("scratch"))), "a file is unpacked")
+                wait_until(lambda: any(files for _, _, files in os.walk(self.path("scratch"))), "a mail is unpacked")
                 os.killpg(running.pid, number)
             wait_until(lambda: not os.listdir(self.path("scratch")), "the folder is removed")
 

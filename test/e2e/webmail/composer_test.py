@@ -6,7 +6,6 @@ import json
 import os
 import sys
 import urllib.parse
-from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from console.console_case import letter
@@ -30,22 +29,17 @@ LOSE_RESPONSE = """(text) => {
     throw new TypeError("lost");
   };
 }"""
-# Another device cancels the same mail just before the page changes its time.
+# Another device cancels the same mail just before the page does.
 CANCEL_FIRST = """{
   const real = window.fetch;
   window.fetch = async (url, options) => {
-    if (options?.body?.includes?.("envelope/mailFrom")) {
+    if (options?.body?.includes?.('"undoStatus":"canceled"')) {
       window.fetch = real;
-      await real(url, { ...options, body: options.body.replace(/"envelope.mailFrom.parameters":{.*?}/, '"undoStatus":"canceled"') });
+      await real(url, options);
     }
     return real(url, options);
   };
 }"""
-IS_SEND_FREE = """(() => {
-  const send = document.querySelector(".write-window.front .write-foot .primary").getBoundingClientRect();
-  const toast = document.querySelector(".mail-toast").getBoundingClientRect();
-  return toast.right <= send.left || toast.bottom <= send.top;
-})()"""
 SIGNED = (f"From: {BOB}\r\nTo: {CAROL}\r\nSubject: Sealed\r\nMIME-Version: 1.0\r\n"
           'Content-Type: multipart/signed; protocol="application/pgp-signature"; boundary=b\r\n\r\n--b\r\n\r\nYes\r\n'
           "--b\r\nContent-Type: application/pgp-signature\r\n\r\nSignature\r\n--b--\r\n").encode()
@@ -85,69 +79,6 @@ class ComposerTest(WritingCase):
 
     def judge(self, name: str) -> None:
         self.assertEqual(self.browser.do("audit"), [], name)
-
-    def test_undo_restores_a_schedule_and_editing_says_that_it_ends_one(self) -> None:
-        self.start_writing()
-        self.log_in(BOB)
-        self.set_undo_time(30)
-        self.schedule("Offer")
-
-        def times() -> list[str]:
-            return [one["sendAt"] for one in self.bob.call("EmailSubmission/get")["list"]]
-
-        def undo(told: str) -> None:
-            wait_until(lambda: times() != before, "the new time")
-            self.see(told, ".mail-toasts")
-            self.keys("z")
-            wait_until(lambda: times() == before, "the former time")
-            self.see(shown, ".write-rows .badge")
-        before, shown = times(), self.browser.text(".write-rows .badge")
-        self.press("Send now")
-        undo("Sent: Offer")
-        self.press("Change time")
-        self.until(f"+new Date(document.querySelector('dialog [name=time]')?.value) === Date.parse('{before[0]}')")
-        self.browser.evaluate("document.querySelector('dialog [name=time]').stepUp(400 * 24 * 60)")
-        self.press("Schedule")
-        self.see("within the next 366 days", "dialog")
-        self.browser.evaluate("document.querySelector('dialog [name=time]').stepDown(399 * 24 * 60)")
-        self.see_no_more("Scheduled for", ".mail-toasts")
-        self.press("Schedule")
-        undo("Scheduled for")
-
-        self.press("Edit")
-        self.see("no longer scheduled", WINDOW)
-        self.press("Save and close")
-        self.see("It will not be sent", ".mail-toasts")
-        self.assertEqual((self.submissions(), self.drafts()), ([True], ["Offer"]))
-        self.compose()
-        self.assertTrue(self.browser.evaluate(IS_SEND_FREE))
-
-    def test_a_teams_reply_that_was_a_draft_marks_its_original_and_names_its_writer(self) -> None:
-        self.start_writing()
-        self.deliver("", TEAM, text=f"From: {ALICE}\r\nTo: {TEAM}\r\nSubject: Question\r\n\r\nWell?\r\n")
-        self.log_in(BOB)
-        self.set_undo_time(0)
-        self.open_in_team("Question")
-        self.browser.do("click", selector=".read-answers button:has-text('Reply')")
-        self.until(f"document.activeElement === {EDITOR}")
-        self.type("Agreed")
-        self.press("Save and close")
-        self.await_drafts("Re: Question")
-        self.resume("Question")
-        self.send_now()
-        wait_until(lambda: "$answered" in self.keywords_in_team("Question"), "the mark")
-        self.open_in_team("Re: Question")
-        self.see(f"written by {BOB}")
-
-    def open_in_team(self, subject: str) -> None:
-        team = self.bob.account_of(TEAM)
-
-        def found() -> list[Any]:
-            emails = self.bob.call("Email/get", accountId=team, properties=["subject", "threadId", "mailboxIds"])["list"]
-            return [one for one in emails if one["subject"] == subject]
-        wait_until(found, subject)
-        mail = found()[0]
-        self.browser.evaluate(f"location.hash = '#/folder/{team}/{next(iter(mail['mailboxIds']))}/{mail['threadId']}'")
 
     def test_a_managed_signature_and_a_footer(self) -> None:
         self.start_writing()
@@ -323,14 +254,8 @@ class ComposerTest(WritingCase):
         self.assertNotIn("zoom", content_of(mail, "text/html"))
         self.assertIn('src="https://tracker.test/pixel.png?a=1&amp;b=2"', content_of(mail, "text/html"))
         self.assertEqual((shape_of(mail)[-1], content_of(mail, "image/png")), ("image/png", PNG))
-        wait_until(lambda: "$answered" in self.keywords_in_team("Plan"), "the mark")
-        # Bob has forwarded it in his own name, and has a copy of his own.
-        own = self.bob.call("Email/get", properties=["subject", "keywords"])["list"]
-        self.assertEqual([one["subject"] for one in own if "$forwarded" in one["keywords"]], ["Plan"])
-
-    def keywords_in_team(self, subject: str) -> set[str]:
         emails = self.bob.call("Email/get", accountId=self.bob.account_of(TEAM), properties=["subject", "keywords"])["list"]
-        return set(next(one["keywords"] for one in emails if one["subject"] == subject))
+        self.assertLessEqual({"$answered", "$forwarded"}, set(next(one["keywords"] for one in emails if one["subject"] == "Plan")))
 
     def check_a_reply_of_a_deputy(self) -> None:
         """Bob may send as Alice, and prefers plain text. Those who got the mail with him are suggested afterwards."""
@@ -424,7 +349,6 @@ class ComposerTest(WritingCase):
         self.press("Schedule")
         self.until(f"![undefined, {json.dumps(shown)}].includes(document.querySelector('.write-rows .badge')?.innerText)")
         self.assertEqual(len(self.rows("scheduled", "list", BOB)), 1)
-        self.browser.evaluate(f"({LOSE_RESPONSE})('envelope/mailFrom')")
         self.press("Send now")
         self.assertEqual([part.get_content() for part in self.received(CAROL, "Sooner").iter_attachments()], ["Notes"])
         self.see("No message is waiting")
@@ -438,7 +362,7 @@ class ComposerTest(WritingCase):
         self.press("Send now")
         self.see("It has been canceled already")
         self.see("No message is waiting")
-        self.assertEqual(self.submissions().count(False), sent)
+        self.assertEqual((self.submissions().count(False), self.drafts()), (sent, ["Later", "Twice"]))
         self.bob.call("Email/set", destroy=self.bob.call("Email/query", filter={"subject": "Twice"})["ids"])
 
         envelope = {"mailFrom": {"email": BOB, "parameters": {"HOLDFOR": "86400"}}, "rcptTo": [{"email": CAROL}]}

@@ -79,7 +79,7 @@ class ReadingTest(ReadingCase):
                       self.check_search_beyond_folders, self.check_folds, self.check_what_the_sanitiser_replaces, self.check_a_wide_table,
                       self.check_mail_without_text, self.check_the_viewer, self.check_names, self.check_receipts, self.check_encodings,
                       self.check_a_mail_to_oneself, self.check_answer_buttons, self.check_a_receipt_of_a_team,
-                      self.check_mail_from_outside, self.check_a_box_that_clips):
+                      self.check_mail_from_outside):
             with self.subTest(check.__name__):
                 check()
 
@@ -168,18 +168,6 @@ class ReadingTest(ReadingCase):
             # The browser's own Print takes the page as it is.
             pdf = base64.b64decode(self.browser.do("devtools", method="Page.printToPDF")["data"])
             self.assertIn(b"Rightmost", subprocess.run(["pdftotext", "-", "-"], input=pdf, capture_output=True, check=True).stdout)
-
-    def check_a_box_that_clips(self) -> None:
-        """Its text can be scrolled to and is printed, while the text for a list's preview stays hidden."""
-        table = f"<table width=1400><tr><td nowrap>{'Nets and floats, ' * 12}<td nowrap>Total: 815</table>"
-        preview = f"<div style='max-height: 0; overflow: hidden; white-space: nowrap'>{'Preview ' * 200}</div>"
-        overflows = "[...{0}.querySelectorAll('div')].map((box) => getComputedStyle(box).overflowX)"
-        for width in "width", "max-width":
-            self.store([html_letter(f"Box with {width}", f"{preview}<div style='{width}: 1400px; overflow: hidden'>{table}</div>")])
-            self.read(f"Box with {width}")
-            self.assertEqual(self.browser.evaluate(overflows.format(FRAME)), ["hidden", "auto"], width)
-            self.browser.picture("box-that-clips", whole=False)
-            self.assertEqual(self.printed(overflows.format("page.querySelector('.html > div').shadowRoot")), ["hidden", "visible"], width)
 
     def check_mail_without_text(self) -> None:
         for subject, media_type, shown in (("Markup", "text/markdown", "Its only words"),

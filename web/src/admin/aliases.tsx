@@ -1,11 +1,10 @@
 // Aliases and mailing lists.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { api, type ArgumentsOf } from "../core/api";
+import { api } from "../core/api";
 import type { Alias, List } from "../core/api_types";
 import { type Paging, usePaging } from "../core/loading";
 import { hasRole } from "../core/session";
-import { Store, useStore } from "../core/store";
 import { t, word } from "../core/texts";
 import { ColleagueInput, ColleaguesInput } from "../ui/colleagues";
 import { ask, askToRemove, showDialog } from "../ui/dialog";
@@ -47,26 +46,26 @@ const added = (typed: string[], shown: string[] = []) => typed.filter((one) => !
 const removed = (typed: string[], shown: string[] = []) => added(shown, typed);
 const ifChanged = <T,>(typed: T, shown?: T) => (typed === shown ? undefined : typed);
 
-async function aliasChange(values: Values, shown?: Alias): Promise<ArgumentsOf<"POST", "/aliases">> {
+async function saveAlias(values: Values, shown?: Alias) {
   const address = shown?.address ?? values.text("address");
   const targets = values.list("targets");
   // This fails if it has been removed, so that it is not created again.
   if (shown) await api.get("/aliases/{address}", { address });
-  return {
+  return api.post("/aliases", {
     address,
     targets: added(targets, shown?.targets),
     without: removed(targets, shown?.targets),
     // "*@domain" is the catch-all.
     pattern: !shown && address.includes("*") && !address.startsWith("*@"),
     only_if_new: !shown,
-  };
+  });
 }
 
-async function listChange(values: Values, shown?: List): Promise<ArgumentsOf<"POST", "/lists">> {
+async function saveList(values: Values, shown?: List) {
   const address = shown?.address ?? values.text("address");
   const [members, senders, owners] = [values.list("members"), values.list("senders"), values.list("owners")];
   const sendersNow = shown ? (await api.get("/lists/{address}", { address })).senders : [];
-  return {
+  return api.post("/lists", {
     address,
     members: added(members, shown?.members),
     without: removed(members, shown?.members),
@@ -77,45 +76,11 @@ async function listChange(values: Values, shown?: List): Promise<ArgumentsOf<"PO
     moderation: ifChanged(values.text("moderation") as List["moderation"], shown?.moderation ?? "nobody"),
     list_fields: ifChanged(values.flag("list_fields"), shown?.list_fields ?? false),
     only_if_new: !shown,
-  };
-}
-
-/** `of` has the address of the account that would get no more mail. A tick counts only for that address. */
-function DiversionConsent({ of }: { of: Store<string> }) {
-  const address = useStore(of);
-  return address ? (
-    <Checkbox key={address} name={`divert ${address}`} label={t("aliases.divert", { address })} />
-  ) : null;
-}
-
-/** The dialog of an alias or a list. It asks within itself before an account loses its mail, so nothing typed is lost. */
-function askToSave<Change>(dialog: {
-  title: string;
-  fields: ComponentChildren;
-  changeOf: (values: Values) => Promise<Change>;
-  send: (change: Change & { dry_run?: boolean }) => Promise<Alias | List>;
-}): void {
-  const diverted = new Store("");
-  ask({
-    title: dialog.title,
-    fields: (
-      <>
-        {dialog.fields}
-        <DiversionConsent of={diverted} />
-      </>
-    ),
-    run: async (values) => {
-      const change = await dialog.changeOf(values);
-      const { address, diverts_account } = await dialog.send({ ...change, dry_run: true });
-      diverted.set(diverts_account ? address : "");
-      if (diverts_account && !values.flag(`divert ${address}`)) throw new Error(t("aliases.diverts", { address }));
-      return savedText(await dialog.send({ ...change, dry_run: undefined }));
-    },
   });
 }
 
 const editAlias = (alias?: Alias) =>
-  askToSave({
+  ask({
     title: alias?.address ?? t("aliases.add"),
     fields: (
       <>
@@ -123,8 +88,7 @@ const editAlias = (alias?: Alias) =>
         <ColleaguesInput name="targets" label={t("aliases.targets")} initial={alias?.targets} required />
       </>
     ),
-    changeOf: (values) => aliasChange(values, alias),
-    send: (change) => api.post("/aliases", change),
+    run: (values) => saveAlias(values, alias).then(savedText),
   });
 
 const convertAlias = ({ address }: Alias) =>
@@ -143,7 +107,7 @@ const AliasTargets = ({ targets, pattern }: Alias) => (
 );
 
 const editList = (list?: List) =>
-  askToSave({
+  ask({
     title: list?.address ?? t("lists.add"),
     fields: (
       <>
@@ -168,8 +132,7 @@ const editList = (list?: List) =>
         <ColleagueInput name="owner" label={t("lists.owner")} initial={list?.owner} required={false} />
       </>
     ),
-    changeOf: (values) => listChange(values, list),
-    send: (change) => api.post("/lists", change),
+    run: (values) => saveList(values, list).then(savedText),
   });
 
 function Listing<Row extends { address: string }>({

@@ -38,18 +38,9 @@ function usePaused<T>(value: T): T {
   return paused;
 }
 
-interface Previewed {
-  kind: Kind;
-  /** Whose policy is edited. */
-  holder: string;
-  /** Whose mail is shown. */
-  address: string;
-}
-
-/** Shows what the account would get once the draft is saved, and without a text what it gets now. */
-function Preview({ kind, holder, address, draft: { text, html } }: Previewed & { draft: Draft }) {
-  const draft_of = holder.includes("@") ? holder : holder ? `@${holder}` : "site";
-  const question = { address, signature: kind === "signature", text, html, draft_of };
+/** Without a text it shows what is in force. */
+function Preview({ kind, address, draft }: { kind: Kind; address: string; draft: Draft }) {
+  const question = { address, signature: kind === "signature", text: draft.text, html: draft.html };
   const loading = useLoading(JSON.stringify(question), () => api.post("/accounts/{address}/footer-preview", question));
   return (
     <section aria-label={word("footers.preview", kind)}>
@@ -69,7 +60,7 @@ function Preview({ kind, holder, address, draft: { text, html } }: Previewed & {
   );
 }
 
-function Editor({ kind, holder, address, saved }: Previewed & { saved: Draft }) {
+function Editor({ kind, saved, address }: { kind: Kind; saved: Draft; address: string }) {
   const [draft, setDraft] = useState(saved);
   const paused = usePaused(draft);
   const isOwn = draft.mode === "own";
@@ -97,7 +88,7 @@ function Editor({ kind, holder, address, saved }: Previewed & { saved: Draft }) 
           <p class="muted small">{t("footers.hint", { fields: FIELDS.map((name) => `{${name}}`).join(" ") })}</p>
         </>
       )}
-      {hasPreview && address && <Preview {...{ kind, holder, address }} draft={isOwn ? paused : saved} />}
+      {hasPreview && address && <Preview kind={kind} address={address} draft={isOwn ? paused : saved} />}
     </Card>
   );
 }
@@ -115,9 +106,7 @@ async function save(holder: string, values: Values): Promise<string> {
 
 function FootersForm({ holder, policy }: { holder: string; policy: Policy }) {
   const isAccount = holder.includes("@");
-  const people = useGet(isAccount ? undefined : "/people", { domains: holder ? [holder] : [], sort: "address" }).data;
-  // Only an account that the user may manage has a role here, and only such an account has a preview.
-  const first = people?.accounts.find(({ role }) => role !== undefined);
+  const first = useGet(isAccount ? undefined : "/accounts", { text: `@${holder}`, limit: 1 }).data?.accounts[0];
   const [typed, setTyped] = useState("");
   const suggested = isAccount ? holder : (first?.address ?? "");
   const address = usePaused(typed) || suggested;
@@ -132,7 +121,7 @@ function FootersForm({ holder, policy }: { holder: string; policy: Policy }) {
       />
       <Form submit={t("common.save")} isReadOnly={!hasRole("domain-admin")} run={(values) => save(holder, values)}>
         {KINDS.map((kind) => (
-          <Editor key={kind} {...{ kind, holder, address }} saved={draftOf(policy, kind)} />
+          <Editor key={kind} kind={kind} saved={draftOf(policy, kind)} address={address} />
         ))}
       </Form>
     </div>

@@ -96,8 +96,6 @@ export function GuidedStep<Report extends StepReport>(props: Props<Report>) {
       {text}
     </button>
   );
-  // The form is only hidden, so it still has all that was typed.
-  const backButton = <button onClick={() => state.isBusy || setShown(undefined)}>{t("step.back")}</button>;
   return (
     <Card title={word("step", name)} text={word("step", `${name}_text`)}>
       <div hidden={shown !== undefined}>
@@ -114,7 +112,7 @@ export function GuidedStep<Report extends StepReport>(props: Props<Report>) {
           {state.error !== undefined && <Failure error={state.error} />}
           <div class="actions">
             {button(shown.values, word("step", `${name}_now`))}
-            {backButton}
+            <button onClick={() => state.isBusy || setShown(undefined)}>{t("step.back")}</button>
           </div>
         </div>
       )}
@@ -130,7 +128,6 @@ export function GuidedStep<Report extends StepReport>(props: Props<Report>) {
           {state.error !== undefined && <Failure error={state.error} />}
           <div class="actions">
             {shown.report.failed && button(shown.values, t("common.retry"))}
-            {shown.report.failed && backButton}
             <a class="button" href={shown.report.actions.some(isRemoval) ? "#/accounts" : path`#/accounts/${address}`}>
               {t("common.close")}
             </a>

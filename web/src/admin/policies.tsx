@@ -150,7 +150,7 @@ function AffectedAccounts({ affected }: { affected: Affected[] }) {
   );
 }
 
-/** Asks first if somebody's logins would change, or somebody would get no more mail. */
+/** Asks first if somebody's logins would change. */
 async function save(holder: string, policy: Policy, values: Values): Promise<string | undefined> {
   const route = routeOf(holder);
   // Only what has changed is sent, so that two administrators do not undo each other's work.

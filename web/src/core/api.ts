@@ -1,6 +1,5 @@
 // Requests to the HTTP API (docs/reference/http-api.md), with the session's cookie.
 import type { Routes } from "./api_types";
-import { withoutCommandHints } from "./command_hints";
 import { warn, type Warning } from "./warnings";
 
 export type Arguments = Record<string, unknown>;
@@ -29,12 +28,6 @@ export const sessionEvents = new EventTarget();
 // With these characters a stranger could make an address read as another one.
 const BIDI_CONTROLS = /[\u202a-\u202e\u2066-\u2069]/g;
 
-/** The member "error" is that of one line of an import, one account of a bulk change, or one action of a step. */
-function asShown(member: string, value: unknown): unknown {
-  if (typeof value !== "string") return value;
-  return (member === "error" ? withoutCommandHints(value) : value).replace(BIDI_CONTROLS, "\ufffd");
-}
-
 function queryOf(parameters: Arguments): string {
   const query = new URLSearchParams();
   for (const [name, value] of Object.entries(parameters)) {
@@ -62,7 +55,9 @@ export async function request<T>(method: Method, route: string, given: Arguments
       headers: { "X-Posthorn-Console": "1", "Content-Type": "application/json" },
       body: hasBody ? JSON.stringify(parameters) : null,
     });
-    answer = JSON.parse(await response.text(), asShown);
+    answer = JSON.parse(await response.text(), (_, value: unknown) =>
+      typeof value === "string" ? value.replace(BIDI_CONTROLS, "\ufffd") : value,
+    );
   } catch {
     throw new ApiError("network", "");
   }
@@ -73,7 +68,7 @@ export async function request<T>(method: Method, route: string, given: Arguments
   if (response.status === 401 && !(method === "POST" && path === "/session"))
     sessionEvents.dispatchEvent(new Event("ended"));
   const problem = answer as { code: string; detail: string };
-  throw new ApiError(problem.code, withoutCommandHints(problem.detail));
+  throw new ApiError(problem.code, problem.detail);
 }
 
 const verb =

@@ -62,7 +62,7 @@ export interface AdministratorLogin {
 
 export interface Affected {
   address: string;
-  effects: ("must_enrol" | "needs_app_password" | "loses_protocol" | "loses_network" | "loses_mail")[];
+  effects: ("must_enrol" | "needs_app_password" | "loses_protocol" | "loses_network")[];
   enrol_by?: string;
 }
 
@@ -70,7 +70,6 @@ export interface Alias {
   address: string;
   targets: string[];
   warnings?: string[];
-  diverts_account?: boolean;
   pattern?: boolean;
   removed?: boolean;
 }
@@ -1033,7 +1032,6 @@ export interface List {
   name: string;
   external_id: string;
   warnings?: string[];
-  diverts_account?: boolean;
   removed?: boolean;
 }
 
@@ -1246,7 +1244,6 @@ export interface NewAccount {
   mobile?: string;
   quota_bytes?: number;
   locked?: boolean;
-  recovery_address?: string;
 }
 
 export interface NewAppPassword {
@@ -3473,10 +3470,9 @@ export interface Routes {
     "/accounts/{address}/footer-preview": {
       arguments: {
         address: string;
-        draft_of?: string;
+        html?: string;
         signature?: boolean;
         text?: string;
-        html?: string;
       };
       result: FilledFooter;
     };
@@ -3662,7 +3658,6 @@ export interface Routes {
         replace?: boolean;
         without?: string[];
         only_if_new?: boolean;
-        dry_run?: boolean;
       };
       result: Alias;
     };
@@ -3841,7 +3836,6 @@ export interface Routes {
         only_if_new?: boolean;
         name?: string;
         external_id?: string;
-        dry_run?: boolean;
       };
       result: List;
     };

@@ -6,7 +6,6 @@ import "./shell/layout.css";
 import "./list/list.css";
 import { render } from "preact";
 import { useEffect } from "preact/hooks";
-import { ignoreSecondClicks } from "../core/double_clicks";
 import { USER_KEY } from "../core/kept_mail";
 import { useLoading } from "../core/loading";
 import { goTo, route } from "../core/route";
@@ -133,7 +132,6 @@ function Root() {
 const hasWaitingEdits = () => hasPendingWrites() || allAccounts().some((account) => !account.edits.isEmpty);
 
 applyTheme();
-ignoreSecondClicks(document);
 watchSession();
 watchLogout({
   save: saveDrafts,

@@ -17,7 +17,7 @@ export interface Place {
   mailboxId?: Id;
   search?: string;
   threadId?: Id;
-  /** The message of that thread that a search has found, or the only one that is shown if conversations are off. */
+  /** The one message of that thread that is shown, if conversations are off. */
   emailId?: Id;
 }
 

@@ -86,11 +86,11 @@ export function Pager({ paging }: { paging: Paging<unknown> }) {
   if (!paging.previous && !paging.next) return null;
   return (
     <div class="actions pager">
-      <button data-repeats aria-disabled={!paging.previous} onClick={paging.previous}>
+      <button aria-disabled={!paging.previous} onClick={paging.previous}>
         {t("common.previous")}
       </button>
       <span class="muted">{t("common.page", { number: paging.number })}</span>
-      <button data-repeats aria-disabled={!paging.next} onClick={paging.next}>
+      <button aria-disabled={!paging.next} onClick={paging.next}>
         {t("common.next")}
       </button>
     </div>

@@ -22,25 +22,18 @@ export const usageText = ({ bytes, bytes_max }: Pick<Usage, "bytes" | "bytes_max
     ? t("folders.used_of", { used: formatBytes(bytes), quota: formatBytes(bytes_max) })
     : formatBytes(bytes);
 
-/** Returns the English and the translated name of the inbox, or of a special use such as "\trash". */
-function roleNamesOf(name: string, use = ""): string[] {
-  const usual = name === "INBOX" ? name : use.slice(1, 2).toUpperCase() + use.slice(2);
-  return usual ? [usual, folderName(usual)] : [];
-}
-
 /** All folders of the account, the largest first. */
-export async function listFolders(address: string) {
-  const folders = [];
-  for (let after: string | undefined = ""; after !== undefined;) {
-    const page: Folders = await api.get("/accounts/{address}/folders", { address, after, limit: 1000 });
-    for (const { name, use, exists, mails = 0, bytes = 0 } of page.mailboxes)
-      if (exists) folders.push({ name, mails, bytes, roleNames: roleNamesOf(name, use) });
-    after = page.next;
-  }
-  return folders.sort((a, b) => b.bytes - a.bytes);
-}
-
-export const useFolders = (address: string) => useLoading(address, () => listFolders(address));
+export const useFolders = (address: string) =>
+  useLoading(address, async () => {
+    const folders = [];
+    for (let after: string | undefined = ""; after !== undefined;) {
+      const page: Folders = await api.get("/accounts/{address}/folders", { address, after, limit: 1000 });
+      for (const { name, exists, mails = 0, bytes = 0 } of page.mailboxes)
+        if (exists) folders.push({ name, mails, bytes });
+      after = page.next;
+    }
+    return folders.sort((a, b) => b.bytes - a.bytes);
+  });
 
 const FOLDERS_SHOWN_MAX = 100;
 

@@ -3,13 +3,12 @@ import { api, type ArgumentsOf } from "../core/api";
 import type { List } from "../core/api_types";
 import { formatTime } from "../core/format";
 import { useGet, usePaging } from "../core/loading";
-import { hasRole, myAddress } from "../core/session";
 import { t, word, wordsOf } from "../core/texts";
 import { ActionButton, finish, tell } from "../ui/action";
 import { ColleaguesInput } from "../ui/colleagues";
 import { ask, closeDialog, showDialog } from "../ui/dialog";
 import { Input, Select } from "../ui/form";
-import { Badge, Card, Facts, Lines } from "../ui/layout";
+import { Badge, Card, Lines } from "../ui/layout";
 import { Empty, Loaded } from "../ui/states";
 import { Subject } from "../ui/subject";
 import { PagedTable, Table } from "../ui/table";
@@ -59,7 +58,7 @@ function Decision(post: PostName) {
   );
 }
 
-export function WaitingPosts({ address, isReadOnly }: { address: string; isReadOnly?: boolean }) {
+export function WaitingPosts({ address }: { address: string }) {
   const show = (post: PostName) => showDialog(t("my_lists.post"), <PostText {...post} />, <Decision {...post} />);
   const paging = usePaging("/lists/{address}/posts", "posts", { address });
   const shown = paging.data ?? [];
@@ -74,12 +73,6 @@ export function WaitingPosts({ address, isReadOnly }: { address: string; isReadO
         return t("common.saved");
       },
     });
-  const actions = ({ id }: { id: string }) => (
-    <>
-      <button onClick={() => show({ address, id })}>{t("common.show")}</button>
-      <Decision address={address} id={id} />
-    </>
-  );
   return (
     <>
       <PagedTable
@@ -90,9 +83,14 @@ export function WaitingPosts({ address, isReadOnly }: { address: string; isReadO
           [t("quarantine.why"), (post) => word("my_lists.why", post.reason)],
           [t("common.time"), (post) => formatTime(post.queued_at), "short"],
         ]}
-        actions={isReadOnly ? undefined : actions}
+        actions={({ id }) => (
+          <>
+            <button onClick={() => show({ address, id })}>{t("common.show")}</button>
+            <Decision address={address} id={id} />
+          </>
+        )}
       />
-      {shown.length > 1 && !isReadOnly && (
+      {shown.length > 1 && (
         <p>
           <button class="danger" onClick={rejectShown}>
             {t("my_lists.reject_shown")}
@@ -104,7 +102,7 @@ export function WaitingPosts({ address, isReadOnly }: { address: string; isReadO
 }
 
 // Somebody who is a member through a domain or a group has a row only after unsubscribing.
-function Members({ list: { address, members, unsubscribed }, isReadOnly }: { list: List; isReadOnly: boolean }) {
+function Members({ list: { address, members, unsubscribed } }: { list: List }) {
   const resubscribe = (member: string) =>
     ask({
       title: member,
@@ -117,30 +115,27 @@ function Members({ list: { address, members, unsubscribed }, isReadOnly }: { lis
       {member} {unsubscribed.includes(member) && <Badge tone="warning" text={t("my_lists.unsubscribed")} />}
     </>
   );
-  const actions = (member: string) => (
-    <>
-      {unsubscribed.includes(member) && (
-        <button onClick={() => resubscribe(member)}>{t("my_lists.resubscribe")}</button>
-      )}
-      {members.includes(member) && (
-        <ActionButton run={() => change({ address, remove: [member] })}>{t("common.remove")}</ActionButton>
-      )}
-    </>
-  );
   return (
     <Table
       rows={[...new Set([...members, ...unsubscribed])].sort()}
       empty={t("my_lists.no_members")}
       columns={[[t("common.address"), cell]]}
-      actions={isReadOnly ? undefined : actions}
+      actions={(member) => (
+        <>
+          {unsubscribed.includes(member) && (
+            <button onClick={() => resubscribe(member)}>{t("my_lists.resubscribe")}</button>
+          )}
+          {members.includes(member) && (
+            <ActionButton run={() => change({ address, remove: [member] })}>{t("common.remove")}</ActionButton>
+          )}
+        </>
+      )}
     />
   );
 }
 
 function OwnedList({ list }: { list: List }) {
   const { address } = list;
-  // The help desk sees the lists of a user, and runs only its own.
-  const isReadOnly = !hasRole("domain-admin") && !list.owners.includes(myAddress());
   const add = () =>
     ask({
       title: t("my_lists.add"),
@@ -156,22 +151,16 @@ function OwnedList({ list }: { list: List }) {
       title={address}
       text={list.name}
       actions={
-        !isReadOnly && (
-          <button class="primary" onClick={add}>
-            {t("my_lists.add")}
-          </button>
-        )
+        <button class="primary" onClick={add}>
+          {t("my_lists.add")}
+        </button>
       }
     >
-      {isReadOnly ? (
-        <Facts facts={[[t("my_lists.moderation"), word("my_lists.moderation", list.moderation)]]} />
-      ) : (
-        <ModerationSelect value={list.moderation} onChoice={moderate} />
-      )}
+      <ModerationSelect value={list.moderation} onChoice={moderate} />
       <h3>{t("my_lists.posts")}</h3>
-      <WaitingPosts address={address} isReadOnly={isReadOnly} />
+      <WaitingPosts address={address} />
       <h3>{t("my_lists.members")}</h3>
-      <Members list={list} isReadOnly={isReadOnly} />
+      <Members list={list} />
     </Card>
   );
 }

@@ -32,7 +32,7 @@ function explain(mail: FoundMail): string {
   return word("why", mail.state, folder && t("where.in_folder", { folder }));
 }
 
-function MailActions({ mail, address, isOfTeam }: { mail: FoundMail; address: string; isOfTeam?: boolean }) {
+function MailActions({ mail, address }: { mail: FoundMail; address: string }) {
   if (mail.queue_id)
     return (
       <QuarantineActions
@@ -40,11 +40,8 @@ function MailActions({ mail, address, isOfTeam }: { mail: FoundMail; address: st
         address={address}
         mayRelease={mail.may_release ?? false}
         reasons={mail.reasons ?? []}
-        isOfTeam={isOfTeam}
       />
     );
-  // Members move their team's mail in their mail clients.
-  if (isOfTeam) return null;
   const { folder = "", uid = 0, deleted_id } = mail;
   const restored = () => t("where.restored");
   if (deleted_id) {
@@ -59,6 +56,7 @@ function MailActions({ mail, address, isOfTeam }: { mail: FoundMail; address: st
 
 const GROUPS = ["delivered", "junk", "quarantined", "deleted", "refused", "sent"] as const;
 
+/** The members of a team only search here. They move its mail in their mail clients. */
 function MailSearch({ address, isOfTeam }: { address: string; isOfTeam?: boolean }) {
   const [text, setText] = useState("");
   const [state, setState] = useState("");
@@ -106,9 +104,7 @@ function MailSearch({ address, isOfTeam }: { address: string; isOfTeam?: boolean
                       </div>
                     )}
                   </div>
-                  <div class="actions">
-                    <MailActions mail={mail} address={address} isOfTeam={isOfTeam} />
-                  </div>
+                  <div class="actions">{!isOfTeam && <MailActions mail={mail} address={address} />}</div>
                 </li>
               ))}
             </ul>

@@ -5,7 +5,7 @@ import { ClientsPage } from "./clients";
 import { FoldersPage } from "./folders";
 import { MyListsPage } from "./lists";
 import { MailPage } from "./mail";
-import { OwnQuarantinePage } from "./quarantine_list";
+import { QuarantineList } from "./quarantine_list";
 import { RulesPage } from "./rules";
 import { SecurityPage } from "./security";
 import { SendersPage } from "./senders";
@@ -19,7 +19,7 @@ interface UserPage {
 /** The pages about one account. Users see them for their own, and administrators for any that they manage. */
 export const USER_PAGES: UserPage[] = [
   { name: "mail", icon: "mail", page: MailPage },
-  { name: "quarantined", icon: "quarantine", page: OwnQuarantinePage },
+  { name: "quarantined", icon: "quarantine", page: QuarantineList },
   { name: "away", icon: "calendar", page: AwayPage },
   { name: "rules", icon: "filter", page: RulesPage },
   { name: "senders", icon: "block", page: SendersPage },

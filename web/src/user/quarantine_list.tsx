@@ -9,7 +9,6 @@ import { Badge, Card, Lines } from "../ui/layout";
 import { Subject } from "../ui/subject";
 import { PagedTable } from "../ui/table";
 import { isDangerous, QuarantineActions, reasonsText } from "./quarantined";
-import { TeamChoice } from "./team_choice";
 
 function Why({ mail }: { mail: QuarantinedMail }) {
   return (
@@ -21,7 +20,7 @@ function Why({ mail }: { mail: QuarantinedMail }) {
   );
 }
 
-export function QuarantineList({ address, isOfTeam }: { address?: string; isOfTeam?: boolean }) {
+export function QuarantineList({ address }: { address?: string }) {
   const [text, setText] = useState("");
   const paging = usePaging("/quarantine", "mails", { address, text });
   const route = (mail: QuarantinedMail) =>
@@ -41,24 +40,9 @@ export function QuarantineList({ address, isOfTeam }: { address?: string; isOfTe
           [t("common.time"), (mail) => formatTime(mail.queued_at), "short"],
         ]}
         actions={(mail) => (
-          <QuarantineActions
-            id={mail.id}
-            address={mail.address}
-            mayRelease={mail.may_release}
-            reasons={mail.reasons}
-            isOfTeam={isOfTeam}
-          />
+          <QuarantineActions id={mail.id} address={mail.address} mayRelease={mail.may_release} reasons={mail.reasons} />
         )}
       />
     </Card>
   );
 }
-
-export const OwnQuarantinePage = ({ address }: { address: string }) => (
-  <TeamChoice
-    address={address}
-    needs="may_search"
-    own={<QuarantineList address={address} />}
-    team={(team) => <QuarantineList key={team} address={team} isOfTeam />}
-  />
-);

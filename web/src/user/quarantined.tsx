@@ -54,8 +54,6 @@ interface Quarantined {
   address: string;
   mayRelease: boolean;
   reasons: string[];
-  /** The user is a member of that team, and so may read and release its mail. */
-  isOfTeam?: boolean;
 }
 
 function ReleaseButton({ id, address, reasons }: Quarantined) {
@@ -96,7 +94,7 @@ export function QuarantineActions(mail: Quarantined) {
     });
   return (
     <>
-      {(isOwn || mail.isOfTeam || hasRole("admin")) && <button onClick={show}>{t("common.show")}</button>}
+      {(isOwn || hasRole("admin")) && <button onClick={show}>{t("common.show")}</button>}
       {release}
       {(isOwn || hasRole("domain-admin")) && (
         <button class="danger" onClick={remove}>

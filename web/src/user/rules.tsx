@@ -2,7 +2,6 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Condition, Rule } from "../core/api_types";
-import { resolvePath } from "../core/folder_paths";
 import { t, word, wordsOf } from "../core/texts";
 import { ActionButton } from "../ui/action";
 import { ColleagueInput } from "../ui/colleagues";
@@ -11,7 +10,7 @@ import { Input, Select, type Values } from "../ui/form";
 import { Card, Lines } from "../ui/layout";
 import { Loaded } from "../ui/states";
 import { Table } from "../ui/table";
-import { folderName, listFolders, useFolders } from "./folders";
+import { folderName, useFolders } from "./folders";
 import { mayEditRules, saveRuleSettings, ScriptNotice, useRuleSettings } from "./rule_settings";
 
 const CONDITIONS_MAX = 10;
@@ -29,22 +28,13 @@ function ruleOf(values: Values): Rule {
   };
 }
 
-/** Replaces the folder that was typed by the one that it means. */
-async function withRealFolder(address: string, rule: Rule): Promise<Rule> {
-  if (rule.action !== "move") return rule;
-  const target = resolvePath(rule.target, await listFolders(address));
-  if (!target) throw new Error(t("rules.folder_hint"));
-  return { ...rule, target };
-}
-
 /** A field for a folder's name, above the folders that there are. What is typed narrows those down. */
 function FolderInput({ address, initial }: { address: string; initial: string }) {
   const [text, setText] = useState(initial);
-  const folders = useFolders(address).data ?? [];
-  const [names, meant] = [folders.map(({ name }) => name), resolvePath(text, folders)];
+  const names = (useFolders(address).data ?? []).map(({ name }) => name);
   const wanted = names.includes(text) ? "" : text.trim().toLowerCase();
   const offered = names
-    .filter((name) => name === meant || folderName(name).toLowerCase().includes(wanted))
+    .filter((name) => folderName(name).toLowerCase().includes(wanted))
     .sort((a, b) => folderName(a).localeCompare(folderName(b)));
   return (
     <>
@@ -59,7 +49,7 @@ function FolderInput({ address, initial }: { address: string; initial: string })
       {offered.length > 0 && (
         <div class="rule-folders">
           {offered.map((name) => (
-            <button key={name} type="button" aria-pressed={name === meant} onClick={() => setText(name)}>
+            <button key={name} type="button" aria-pressed={name === text} onClick={() => setText(name)}>
               {folderName(name)}
             </button>
           ))}
@@ -87,10 +77,7 @@ export function RuleEditor({ address, rule, save, moveFields }: RuleEditorProps)
   const setField = (key: number, field: Condition["field"]) =>
     setRows(rows.map((row) => (row.key === key ? { key, condition: { ...row.condition, field } } : row)));
   return (
-    <DialogForm
-      submit={t("common.save")}
-      run={async (values) => save(await withRealFolder(address, ruleOf(values)), values)}
-    >
+    <DialogForm submit={t("common.save")} run={(values) => save(ruleOf(values), values)}>
       <Input name="name" label={t("rules.name")} initial={rule.name} maxLength={100} required />
       {rows.map(({ condition, key }) => (
         <div key={key} class="side-by-side rule-condition">

@@ -10,6 +10,7 @@
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
 #include "backup/restore/damage_notice.h"
+#include "mail/digest.h"
 
 namespace app {
 
@@ -110,9 +111,20 @@ Result<> DamageRepair::Replace(const AccountMailbox& mailbox, const Match& match
   ASSIGN_OR_RETURN(std::string bytes, source_->reader().Read(*match.saved, backup::AccountReader::kWhole));
   // The backup was taken after that restore, or the sender has written the notice.
   if (has_notice && backup::HasDamageNotice(bytes)) return {};
-  TargetMail mail = *match.here;
-  std::erase(mail.flags, backup::kDamagedKeyword);
-  RETURN_IF_ERROR(ReplaceMail(node_, mailbox.id, mail, std::move(bytes)));
+  std::vector<std::string> flags = match.here->flags;
+  std::erase(flags, backup::kDamagedKeyword);
+  // The node takes an origin only once, so a repeated run stores no second copy.
+  const json::object mail{{"origin", mail::HexDigestOf(fmt::format("repaired {} {}", mailbox.id, match.here->uid))},
+                          {"flags", admin::JsonTexts(flags)},
+                          {"date", match.here->date_us},
+                          {"size", bytes.size()}};
+  ASSIGN_OR_RETURN(
+      const json::object answer,
+      node_->CallWithBody("mailbox.import", {{"id", mailbox.id}, {"mails", json::array{mail}}}, {std::move(bytes)}));
+  const std::vector<json::object> outcomes = RowsOf(answer, "mails");
+  if (outcomes.empty() || !outcomes.front().contains("uid"))
+    return Error(Errc::kIo, outcomes.empty() ? "the node's response is invalid" : TextOf(outcomes.front(), "error"));
+  RETURN_IF_ERROR(node_->Call("mailbox.expunge", {{"id", mailbox.id}, {"uid", match.here->uid}}));
   repaired_ += 1;
   return {};
 }

@@ -2,12 +2,10 @@
 
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <unistd.h>
 
 #include "admin/lists/list_operations.h"
 #include "admin/operations/addresses.h"
@@ -57,20 +55,6 @@ std::string TellList(const json::object& answer) {
                      MemberCountCell(answer, "members"), FlagOf(answer, "members_only") ? "only they" : "anybody");
 }
 
-// A script is not asked, because forwarding an account's mail by an alias is an ordinary task. A dry run that fails is
-// left to the real call, which reports the same error, unless the coordinator is too old to know dry runs.
-Subcommand::Run AskingBeforeDiverting(Subcommand::Run add) {
-  return [add = std::move(add)](CommandCall* call) -> base::Result<> {
-    if (::isatty(STDIN_FILENO) != 1) return add(call);
-    json::object trial = call->Declared();
-    trial["dry_run"] = true;
-    const json::object preview = call->Call(std::move(trial)).value_or(json::object());
-    if (FlagOf(preview, "diverts_account"))
-      RETURN_IF_ERROR(call->Confirm("The account " + TextOf(preview, "address") + " will get no more mail. Go on?"));
-    return add(call);
-  };
-}
-
 }  // namespace
 
 // clang-format off
@@ -100,7 +84,7 @@ Subcommand DomainSubcommand() {
 Subcommand AliasSubcommand() {
   return Group("alias", "Manage aliases, forwardings, patterns and catch-alls", {
       {"add", Of<op::AliasAdd>(), {"info@example.test alice@example.test", "@example.test bob@example.test",
-       "'shop-*@example.test' bob@example.test --pattern"}, AskingBeforeDiverting(Tell(TellAlias)), {YesOption()}},
+       "'shop-*@example.test' bob@example.test --pattern"}, Tell(TellAlias)},
       {"convert", Of<op::AliasConvert>(), {"'shop-*@example.test'"}, Tell(TellAlias)},
       {"show", Of<op::AliasShow>(), {"info@example.test"}, Tell(TellAlias)},
       {"list", Of<op::AliasList>(), {""}, Table("aliases", {{"ADDRESS", "address"}, {"TARGETS", "targets"},
@@ -118,9 +102,8 @@ Subcommand MailingListSubcommand() {
   return Group("list", "Manage mailing lists (distribution lists)", {
       {"add", Of<op::ListAdd>(), {"staff@example.test alice@example.test bob@example.test --members-only",
        "staff@example.test --run-by alice@example.test --moderation non-members"},
-       AskingBeforeDiverting(Tell(TellList)),
-       {{"--anyone", "members_only", kFlagOff, "Accept mail from anybody, as a new list does"},
-       {"--no-list-fields", "list_fields", kFlagOff, "Add no List- fields, as a new list does"}, YesOption()}},
+       Tell(TellList), {{"--anyone", "members_only", kFlagOff, "Accept mail from anybody, as a new list does"},
+       {"--no-list-fields", "list_fields", kFlagOff, "Add no List- fields, as a new list does"}}},
       {"show", Of<op::ListShow>(), {"staff@example.test"}, Show({{"address", "address"}, {"name", "name"},
        {"members only", "members_only"}, {"other senders", "senders"}, {"owner", "owner"}, {"run by", "owners"},
        {"moderation", "moderation"}, {"list fields", "list_fields"}, {"members", "members"},

@@ -114,7 +114,6 @@ std::string_view SentenceOfEffect(std::string_view effect) {
   if (effect == "must_enrol") return "must add a second factor";
   if (effect == "needs_app_password") return "needs app passwords in mail clients";
   if (effect == "loses_network") return "can log in from fewer networks";
-  if (effect == "loses_mail") return "gets no more mail";
   return effect == "loses_protocol" ? "loses a protocol" : effect;
 }
 
@@ -126,7 +125,7 @@ std::string AffectedTable(const json::object& preview) {
     if (row.contains("enrol_by")) effects.front() += " by " + TimeCell(row, "enrol_by");
     table.AddRow({TextOf(row, "address"), fmt::format("{}", fmt::join(effects, "; "))});
   }
-  return fmt::format("\n{}nothing was changed; accounts that are affected: {}\n",
+  return fmt::format("\n{}nothing was changed; accounts whose logins would change: {}\n",
                      table.size() == 0 ? "" : table.ToString(), table.size());
 }
 

@@ -77,8 +77,9 @@ Result<> CollectionFileImport::AddPath(const std::filesystem::path& path) {
   if (std::filesystem::is_directory(status)) return AddFolder(path, "");
   if (!std::filesystem::is_regular_file(status) || !IsPstFile(path)) return AddFile({path, path, ""});
   UnpackedPst unpacked;
-  if (const Result<> filled = unpacked.Fill(path); !filled) {
-    Fail(filled.error().message());
+  const Result<std::vector<std::string>> notes = unpacked.Fill(path, UnpackedPst::Items::kCalendarsAndContacts);
+  if (!notes) {
+    Fail(notes.error().message());
     return {};
   }
   Tell(path.string() + ": readpst gives no tasks, and events without attendees and exceptions");

@@ -2,122 +2,49 @@
 
 #include <algorithm>
 #include <array>
-#include <span>
 #include <utility>
 
-#include <fmt/format.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
-#include "base/crc32c.h"
 #include "base/record.h"
-#include "base/text.h"
-#include "filter/decoder/archive_reader.h"
 #include "filter/decoder/decoder_process.h"
-#include "filter/decoder/documents/document_format.h"
 #include "filter/decoder/documents/office_text.h"
 #include "filter/decoder/documents/text_collector.h"
+#include "filter/learn/text/attached_format.h"
+#include "mail/ascii.h"
+#include "mail/mime/file_name.h"
 
 namespace filter::decoder {
 namespace {
 
-// Raise it when one of our readers learns to read more.
-constexpr std::uint32_t kOwnReadersVersion = 1;
 // At the lowest priority a decoder gets little of a busy CPU, so the limit that matters is the one on its CPU time.
 constexpr std::chrono::minutes kDocumentWaitMax{10};
 
-// Gathers the text of one attachment from as many requests as that takes. Whatever a decoder writes is hostile, because
-// the file may have taken it over. Borrows the process.
-class TextExtraction {
- public:
-  TextExtraction(DecoderProcess* process, std::string poppler_folder, std::stop_token stop)
-      : process_(process), poppler_folder_(std::move(poppler_folder)), stop_(std::move(stop)) {}
-
-  void AddPdf(std::string_view file);
-  void AddOfficeFile(std::string_view file);
-  DocumentText Finish();
-
- private:
-  DecodedFile Decode(Request request, std::string_view file);
-  void AddHyphenatedLines(std::string_view lines);
-  void Worsen(TextOutcome outcome) { outcome_ = std::max(outcome_, outcome); }
-
-  DecoderProcess* process_;
-  std::string poppler_folder_;
-  std::stop_token stop_;
-  TextCollector text_;
-  TextOutcome outcome_ = TextOutcome::kExtracted;
-  std::string problem_;
-  std::chrono::microseconds cpu_time_{};
-};
-
-void TextExtraction::AddPdf(std::string_view file) {
-  const DecodedFile decoded = Decode({.format = FileFormat::kPdf}, file);
-  text_.AddWords(decoded.output);
+// The bytes of `decoded` are hostile, because the file may have taken its decoder over.
+OfficeText TextOfDecoded(DecodedFile decoded, std::string_view file, bool is_pdf) {
+  if (decoded.reply.outcome == Outcome::kAborted) return {TextOutcome::kTooLarge, is_pdf ? decoded.output : ""};
+  if (!is_pdf) {
+    auto read = base::DecodeRecord<OfficeText>(decoded.output);
+    if (!read || read->record.outcome == TextOutcome::kUnavailable) return {TextOutcome::kUnreadable};
+    return std::move(read->record);
+  }
+  if (decoded.reply.outcome == Outcome::kDecoded) return {TextOutcome::kExtracted, std::move(decoded.output)};
   // pdftotext has one exit code for both causes. ISO 32000-1 §7.6.1 names the key.
-  if (decoded.reply.outcome == Outcome::kUnreadable)
-    Worsen(file.contains("/Encrypt") ? TextOutcome::kEncrypted : TextOutcome::kUnreadable);
-  if (decoded.reply.outcome != Outcome::kDecoded || text_.is_full()) return;
-  if (decoded.output.find_first_not_of(" \n\f") == std::string::npos) return Worsen(TextOutcome::kNoText);
-  AddHyphenatedLines(Decode({.format = FileFormat::kPdf, .keeps_lines = true}, file).output);
-}
-
-// Nobody can tell whether a hyphen at the end of a line belongs to its word, as in a double name. The text so far has
-// such words without it, so their lines are added once more with it. pdftotext's -raw alone would not do: it loses the
-// spaces of tightly set lines.
-void TextExtraction::AddHyphenatedLines(std::string_view lines) {
-  for (bool continues_word = false; !lines.empty();) {
-    std::string_view line = base::TakeUntil(&lines, '\n');
-    base::TakePrefix(&line, "\f");
-    if (!continues_word) text_.EndWord();
-    if (continues_word || line.ends_with('-')) text_.Add(line);
-    continues_word = line.ends_with('-');
-  }
-}
-
-void TextExtraction::AddOfficeFile(std::string_view file) {
-  const DecodedFile decoded = Decode({.format = FileFormat::kOffice}, file);
-  if (decoded.reply.outcome >= Outcome::kAborted) return;
-  const auto read = base::DecodeRecord<OfficeText>(decoded.output);
-  if (!read || read->record.outcome == TextOutcome::kUnavailable) return Worsen(TextOutcome::kUnreadable);
-  Worsen(read->record.outcome);
-  text_.Add(read->record.text);
-  for (const std::string& pdf : read->record.pdfs) {
-    if (outcome_ == TextOutcome::kUnavailable || text_.is_full()) return;
-    if (cpu_time_ >= kDocumentCpuTimeMax) return Worsen(TextOutcome::kTooLarge);
-    AddPdf(pdf);
-  }
-}
-
-DecodedFile TextExtraction::Decode(Request request, std::string_view file) {
-  request.wants_text = true;
-  request.poppler_folder = poppler_folder_;
-  DecodedFile decoded = process_->Decode(request, file, std::chrono::steady_clock::now() + kDocumentWaitMax, stop_);
-  const Reply& reply = decoded.reply;
-  cpu_time_ += std::chrono::microseconds(reply.cpu_microseconds);
-  if (reply.outcome == Outcome::kAborted) Worsen(TextOutcome::kTooLarge);
-  if (reply.outcome > Outcome::kAborted) {
-    Worsen(TextOutcome::kUnavailable);
-    problem_ = reply.outcome == Outcome::kTimedOut ? "the decoder got too little CPU time" : reply.problem;
-  }
-  return decoded;
-}
-
-DocumentText TextExtraction::Finish() {
-  if (outcome_ == TextOutcome::kUnavailable) return {.outcome = outcome_, .problem = std::move(problem_)};
-  return {.outcome = text_.OutcomeAfter(outcome_), .text = text_.Take()};
+  return {file.contains("/Encrypt") ? TextOutcome::kEncrypted : TextOutcome::kUnreadable, std::move(decoded.output)};
 }
 
 }  // namespace
 
-// Debian replaces pdftotext with each new version of poppler's library.
-Readers IdentifyReaders(const std::string& poppler_folder) {
-  struct stat program{};
-  ::stat((poppler_folder + "/pdftotext").c_str(), &program);
-  const std::string versions =
-      fmt::format("{} {} {} {}", kOwnReadersVersion, VersionOfLibarchive(), program.st_size, program.st_mtime);
-  return {.version = base::Crc32c(std::as_bytes(std::span(versions))),
-          .has_character_maps = ::access("/usr/share/poppler/cMap", F_OK) == 0};
+bool MayBeDocument(std::string_view media_type, std::string_view file_name) {
+  static constexpr auto kTypePrefixes = std::to_array<std::string_view>(
+      {"application/pdf", "application/x-pdf", "application/rtf", "application/msword", "application/vnd.ms-word",
+       "application/vnd.ms-excel", "application/vnd.ms-powerpoint", "application/vnd.openxmlformats-officedocument.",
+       "application/vnd.oasis.opendocument."});
+  constexpr std::string_view kEndings =
+      " doc docm docx dotm dotx odg odp ods odt otp ots ott pdf potx pps ppsx ppt pptm pptx rtf xls xlsm xlsx xlt xltx ";
+  const std::string type = mail::LowerAscii(media_type);
+  if (std::ranges::any_of(kTypePrefixes, [&type](std::string_view one) { return type.starts_with(one); })) return true;
+  const std::string ending = mail::FileNameEnding(file_name);
+  if (ending.empty()) return type == "application/octet-stream";  // Only its bytes can tell.
+  return kEndings.contains(' ' + ending + ' ');
 }
 
 std::string_view NameOf(TextOutcome outcome) {
@@ -134,13 +61,19 @@ DocumentDecoder::~DocumentDecoder() = default;
 
 DocumentText DocumentDecoder::Extract(std::string_view file, const std::stop_token& stop) {
   if (file.size() > kDocumentBytesMax) return {.outcome = TextOutcome::kTooLarge};
-  TextExtraction extraction(process_.get(), poppler_folder_, stop);
-  if (FormatOfDocument(file) == DocumentFormat::kPdf) {
-    extraction.AddPdf(file);
-  } else {
-    extraction.AddOfficeFile(file);
+  const bool is_pdf = learn::FormatByContent(file) == learn::AttachedFormat::kPdf;
+  DecodedFile decoded = process_->Decode({.format = is_pdf ? FileFormat::kPdf : FileFormat::kOffice,
+                                          .wants_text = true,
+                                          .poppler_folder = poppler_folder_},
+                                         file, std::chrono::steady_clock::now() + kDocumentWaitMax, stop);
+  if (decoded.reply.outcome == Outcome::kTimedOut) decoded.reply.problem = "the decoder got too little CPU time";
+  if (decoded.reply.outcome > Outcome::kAborted) {
+    return {.outcome = TextOutcome::kUnavailable, .problem = std::move(decoded.reply.problem)};
   }
-  return extraction.Finish();
+  const OfficeText found = TextOfDecoded(std::move(decoded), file, is_pdf);
+  TextCollector text;
+  text.Add(found.text);
+  return {.outcome = text.OutcomeAfter(found.outcome), .text = text.Take()};
 }
 
 }  // namespace filter::decoder

@@ -1,4 +1,4 @@
-// DocumentDecoder: extracts the text of attached files for the search index, in confined processes.
+// DocumentDecoder: extracts the text of PDF and office files for the search index, in confined processes.
 // docs/design/filter.md, "Text of documents"
 #pragma once
 
@@ -18,18 +18,11 @@ inline constexpr std::size_t kDocumentBytesMax = 64u << 20;
 inline constexpr std::size_t kDocumentTextBytesMax = 1u << 20;
 inline constexpr std::chrono::seconds kDocumentCpuTimeMax{10};
 
-// The readers that a node has. A file that one version could not read completely is given to the next.
-struct Readers {
-  std::uint32_t version = 0;  // A digest of the versions of our readers, of libarchive and of poppler.
-  // poppler-data is installed. Without it, pdftotext leaves out most Chinese, Japanese and Korean text, and succeeds.
-  bool has_character_maps = false;
-  friend bool operator==(const Readers&, const Readers&) = default;
-};
-// Looks at the installed files, and so blocks.
-Readers IdentifyReaders(const std::string& poppler_folder);
+// Whether a part is worth decoding, by its media type ("application/pdf") or its decoded file name, both in any case.
+// Its bytes then decide how it is read, so a wrong type or ending does no harm. Pure.
+bool MayBeDocument(std::string_view media_type, std::string_view file_name);
 
-// With the same Readers, the same bytes would end alike again, except with the last outcome. Of two outcomes, the later
-// one is worse.
+// All outcomes but the last are final: the same bytes would end alike again.
 enum class TextOutcome : std::uint8_t {
   kExtracted,
   kCut,          // The file has more text than kDocumentTextBytesMax.

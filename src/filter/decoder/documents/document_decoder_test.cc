@@ -13,7 +13,6 @@
 
 #include "base/random.h"
 #include "base/seed_testing.h"
-#include "filter/decoder/archive_testing.h"
 #include "filter/decoder/decoder_main.h"
 #include "filter/decoder/documents/office_text.h"
 #include "mail/text/charset.h"
@@ -62,6 +61,15 @@ def say(data): os.write(1, data)
   DocumentDecoder decoder_{std::string(kOwnProgram), "/usr/bin"};
 };
 
+TEST(MayBeDocument, GoesByTheTypeOrTheName) {
+  EXPECT_TRUE(MayBeDocument("Application/PDF", ""));
+  EXPECT_TRUE(MayBeDocument("application/vnd.oasis.opendocument.text", "offer.bin"));
+  EXPECT_TRUE(MayBeDocument("application/zip", "Offer 1.2.XLSX "));
+  EXPECT_TRUE(MayBeDocument("application/octet-stream", "offer"));
+  EXPECT_FALSE(MayBeDocument("application/octet-stream", "offer.pdf.exe"));
+  EXPECT_FALSE(MayBeDocument("image/png", ""));
+}
+
 TEST_F(DocumentDecoderTest, ReadsEveryFormat) {
   for (const std::string ending : {"pdf", "docx", "xlsx", "pptx", "odt", "ods", "odp", "doc", "xls", "ppt"}) {
     const DocumentText found = decoder_.Extract(OfficeFile("offer." + ending));
@@ -69,68 +77,9 @@ TEST_F(DocumentDecoderTest, ReadsEveryFormat) {
     EXPECT_EQ(found.text, "Offer for Müller & Co final price") << ending;
   }
   EXPECT_EQ(decoder_.Extract(R"({\rtf1\ansi\ansicpg1251 \'e4\'e0\par yes})").text, "да yes");
+  EXPECT_EQ(decoder_.Extract(OfficeFile("hyphen.pdf")).text, "the agreement holds");
   EXPECT_THAT(decoder_.Extract(OfficeFile("long.doc")).text, testing::EndsWith("word last"));
   EXPECT_THAT(decoder_.Extract(OfficeFile("slides.pptx")).text, testing::EndsWith("word last"));
-}
-
-TEST_F(DocumentDecoderTest, HasAWordAtTheEndOfALineWithAndWithoutItsHyphen) {
-  EXPECT_EQ(decoder_.Extract(OfficeFile("hyphen.pdf")).text, "the agreement holds the agree-ment holds");
-  DocumentDecoder decoder = WithPdftotext(R"(say(b'a\nb-\n\fc d-\ne\nf\n' if '-raw' in sys.argv else b'text'))");
-  EXPECT_EQ(decoder.Extract("%PDF-").text, "text b-c d-e");
-}
-
-TEST_F(DocumentDecoderTest, ReadsPlainTextAsProgramsSaveIt) {
-  using namespace std::string_view_literals;
-  for (const std::string_view file : {"für;4\r\n"sv,
-                                      "\xef\xbb\xbf"
-                                      "für;4"sv,
-                                      "f\xfcr;4\r\n\x1a"sv,
-                                      "\xff\xfe"
-                                      "f\0\xfc\0r\0;\0"
-                                      "4\0"sv}) {
-    const DocumentText found = decoder_.Extract(file);
-    EXPECT_EQ(found.outcome, kExtracted) << file;
-    EXPECT_EQ(found.text, "für;4");
-  }
-  EXPECT_THAT(decoder_.Extract("<party name='heron'/>").text, testing::HasSubstr("heron"));
-}
-
-TEST_F(DocumentDecoderTest, TextThatEncodesItsContentIsNotComplete) {
-  EXPECT_EQ(decoder_.Extract("-----BEGIN PGP MESSAGE-----\n\nhQEMA").outcome, kEncrypted);
-  EXPECT_EQ(decoder_.Extract("Subject: a\nContent-transfer-encoding: base64\n\naGVyb24=").outcome, kUnreadable);
-}
-
-TEST_F(DocumentDecoderTest, ReadsADocumentWithAZip64Directory) {
-  const std::string file = ZipFiles({{"word/document.xml", "<t>heron</t>"}}, "zip64");
-  ASSERT_TRUE(file.contains("PK\x06\x06"));
-  const DocumentText found = decoder_.Extract(file);
-  EXPECT_EQ(found.outcome, kExtracted);
-  EXPECT_EQ(found.text, "heron");
-}
-
-TEST_F(DocumentDecoderTest, ReadsTheDocumentsInAZipFile) {
-  const std::string inner = ZipFiles({{"b.csv", "heron;4"}, {"empty", ""}, {"__MACOSX/._b.csv", "\1"}});
-  const DocumentText found = decoder_.Extract(
-      ZipFiles({{"c.pdf", OfficeFile("offer.pdf")}, {"a.docx", OfficeFile("offer.docx")}, {"in.zip", inner}},
-               "compression=store"));
-  EXPECT_EQ(found.outcome, kExtracted);
-  const std::string offer = "Offer for Müller & Co final price";
-  EXPECT_EQ(found.text, "c.pdf a.docx " + offer + " in.zip b.csv heron;4 empty " + offer);
-}
-
-TEST_F(DocumentDecoderTest, AZipFileHasTheWorstOutcomeOfItsFiles) {
-  std::string deep = "text";
-  for (int level = 0; level < 4; ++level) deep = ZipFiles({{"in", deep}});
-  const std::vector<std::pair<std::string, TextOutcome>> cases = {{OfficeFile("scan.pdf"), kNoText},
-                                                                  {OfficeFile("encrypted.docx"), kEncrypted},
-                                                                  {ZipFiles({{"a", "text"}}, "encryption"), kEncrypted},
-                                                                  {"\xff\xd8\xff\x01", kUnreadable},
-                                                                  {deep, kTooLarge}};
-  for (const auto& [file, outcome] : cases) {
-    const DocumentText found = decoder_.Extract(ZipFiles({{"first", file}, {"second", "heron"}}));
-    EXPECT_EQ(NameOf(found.outcome), NameOf(outcome));
-    EXPECT_THAT(found.text, testing::HasSubstr("heron"));
-  }
 }
 
 TEST_F(DocumentDecoderTest, ReadsAWorkbookWhoseStreamsShareOneChainOfSectors) {
@@ -141,10 +90,10 @@ TEST_F(DocumentDecoderTest, ReadsAWorkbookWhoseStreamsShareOneChainOfSectors) {
 
 TEST_F(DocumentDecoderTest, ReadsHtmlThatWasExportedAsAnOfficeFile) {
   using namespace std::string_view_literals;
-  EXPECT_EQ(decoder_.Extract("\xef\xbb\xbf\r\n<html><table><tr><td>m&uuml;ller<td>4711</table>").text, "müller 4711");
+  EXPECT_EQ(decoder_.Extract("\xef\xbb\xbf\r\n<table><tr><td>m&uuml;ller<td>4711</table>").text, "müller 4711");
   EXPECT_EQ(decoder_.Extract("<html><meta charset=windows-1251><style>p{}</style><p>\xe4\xe0").text, "да");
-  EXPECT_EQ(decoder_.Extract("<body>f\xfcr 5\x80").text, "für 5€") << "without a label";
-  EXPECT_EQ(decoder_.Extract("\xff\xfe<\0a\0>\0\xfc\0"sv).text, "ü");
+  EXPECT_EQ(decoder_.Extract("<p>f\xfcr 5\x80").text, "für 5€") << "without a label";
+  EXPECT_EQ(decoder_.Extract("\xff\xfe<\0p\0>\0\xfc\0"sv).text, "ü");
 }
 
 TEST_F(DocumentDecoderTest, NamesWhyAFileHasNoText) {
@@ -154,9 +103,8 @@ TEST_F(DocumentDecoderTest, NamesWhyAFileHasNoText) {
       {OfficeFile("encrypted.docx"), "encrypted"},
       {OfficeFile("offer.pdf").substr(0, 100), "unreadable"},
       {OfficeFile("offer.doc").substr(0, 1000), "unreadable"},
-      {"", "no_text"},
-      {"\x89PNG\r\n\x1a\n", "unreadable"},
-      {"PK\x03\x04", "unreadable"},
+      {"", "unreadable"},
+      {"a,b\n", "unreadable"},
       {"%PDF-" + std::string(kDocumentBytesMax, ' '), "too_large"},
   };
   for (const auto& [file, outcome] : cases) {
@@ -193,7 +141,6 @@ TEST_F(DocumentDecoderTest, AMissingDecoderIsNotTheFaultOfTheFile) {
   const DocumentText found = without_poppler.Extract(OfficeFile("offer.pdf"));
   EXPECT_EQ(found.outcome, kUnavailable);
   EXPECT_THAT(found.problem, testing::HasSubstr("install poppler-utils"));
-  EXPECT_EQ(without_poppler.Extract(ZipFiles({{"a.pdf", OfficeFile("offer.pdf")}})).outcome, kUnavailable);
   EXPECT_EQ(without_poppler.Extract(OfficeFile("offer.docx")).outcome, kExtracted);
   EXPECT_EQ(DocumentDecoder(folder_ + "/posthorn", "/usr/bin").Extract("%PDF-").outcome, kUnavailable);
 }

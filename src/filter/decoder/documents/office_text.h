@@ -1,11 +1,10 @@
-// The text of any document but a PDF. It is a pure function of hostile bytes, which only a confined process calls.
+// The text of an office file. It is a pure function of hostile bytes, which only a confined process calls.
 #pragma once
 
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <tuple>
-#include <vector>
 
 #include "base/fields.h"
 #include "filter/decoder/documents/document_decoder.h"
@@ -17,12 +16,11 @@ struct OfficeText {
   static constexpr std::uint8_t kRecordVersion = 1;
   TextOutcome outcome = TextOutcome::kExtracted;
   std::string text{};
-  // The PDFs in an archive, of at most kDocumentBytesMax together. Only another program can read them.
-  std::vector<std::string> pdfs{};
-  friend auto Fields(base::Of<OfficeText> auto& v) { return std::tie(v.outcome, v.text, v.pdfs); }
+  friend auto Fields(base::Of<OfficeText> auto& v) { return std::tie(v.outcome, v.text); }
 };
 
-// The text of an archive has the name and the text of each file, and its outcome is the worst of theirs.
+// The first bytes decide the format: Office Open XML, OpenDocument, the binary formats of Office 97 to 2003, RTF or
+// HTML.
 OfficeText ReadOfficeText(std::string_view file);
 
 }  // namespace filter::decoder

@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/check.h"
 #include "filter/decoder/documents/binary_document.h"
@@ -18,8 +17,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CHECK(found.outcome != TextOutcome::kUnavailable && found.text.size() <= kDocumentTextBytesMax);
   // Few mutations survive compression or the container, so the readers behind them get the bytes too.
   TextCollector text;
-  ReadZippedDocument(std::vector<UnzippedFile>{{"[Content_Types].xml", bytes}, {"word/document.xml", bytes}}, &text);
-  ReadZippedDocument(std::vector<UnzippedFile>{{"mimetype"}, {"content.xml", bytes}}, &text);
+  ReadZippedDocument(
+      {.files = {{.name = "word/document.xml", .packed = bytes}, {.name = "content.xml", .packed = bytes}}}, &text);
   for (const char* const stream : {"worddocument", "workbook", "powerpoint document"}) {
     ReadBinaryDocument({{stream, bytes}, {"0table", bytes}}, &text);
   }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <initializer_list>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,36 +12,17 @@
 #include "mail/ascii.h"
 #include "mail/html/html_tokenizer.h"
 #include "mail/text/charset.h"
-#include "mail/xml.h"
 
 namespace filter::decoder {
 namespace {
 
-// A kind of part with text in Office Open XML. Its content type identifies it, since a writer may choose any name.
-struct TextPartKind {
-  std::string_view type_ending;
-  std::string_view usual_prefix;  // Of its name. A truncated file may have lost its content types.
-};
-
-// What matters most comes first, because the text may be cut. Slide masters and layouts have only prompts for the
-// author.
-constexpr auto kTextPartKinds = std::to_array<TextPartKind>({
-    {".main+xml", "word/document"},
-    {".header+xml", "word/header"},
-    {".footer+xml", "word/footer"},
-    {".footnotes+xml", "word/footnotes"},
-    {".endnotes+xml", "word/endnotes"},
-    {"wordprocessingml.comments+xml", "word/comments"},
-    {".sharedstrings+xml", "xl/sharedstrings"},
-    {"spreadsheetml.comments+xml", "xl/comments"},
-    {".drawing+xml", "xl/drawings/drawing"},
-    {".worksheet+xml", "xl/worksheets/"},
-    {".slide+xml", "ppt/slides/"},
-    {".notesslide+xml", "ppt/notesslides/"},
-    {".comments+xml", "ppt/comments/"},
-    {".diagramdata+xml", "word/diagrams/data"},
-    {".chart+xml", "word/charts/chart"},
-});
+// How the names of the parts with text begin. The standard allows other names, but the writers all use these. What
+// matters most comes first, because the text may be cut. Slide masters and layouts have only prompts for the author.
+constexpr auto kTextPartPrefixes = std::to_array<std::string_view>(
+    {"word/document",       "word/header",        "word/footer",       "word/footnotes",   "word/endnotes",
+     "word/comments",       "word/diagrams/data", "word/charts/chart", "xl/sharedstrings", "xl/comments",
+     "xl/drawings/drawing", "xl/worksheets/",     "ppt/presentation",  "ppt/slides/",      "ppt/notesslides/",
+     "ppt/comments/",       "ppt/diagrams/data",  "ppt/charts/chart",  "content.xml",      "styles.xml"});
 
 // Reads one XML part. mail::ParseXml() would build a tree of 50 times the size, and gives nothing for a truncated part.
 // The tokenizer of HTML has neither fault, and knows no DOCTYPE whose entities could expand.
@@ -72,84 +52,53 @@ class PartReader final : public mail::HtmlTokenSink {
   std::string held_;       // The characters of the open kValue or kPageHeader.
 };
 
-using Parts = std::vector<const UnzippedFile*>;
-
-const UnzippedFile* FindPart(std::span<const UnzippedFile> files, std::string_view name);
-Parts FindOfficeXmlParts(std::span<const UnzippedFile> files);
-TextOutcome ReadParts(const Parts& parts, bool is_open_document, TextCollector* text);
+std::vector<const ArchivedFile*> FindTextParts(const Archive& archive);
+bool IsEncrypted(const Archive& archive);
 
 }  // namespace
 
-std::optional<TextOutcome> ReadZippedDocument(std::span<const UnzippedFile> files, TextCollector* text) {
-  const UnzippedFile* const content = FindPart(files, "content.xml");
-  const UnzippedFile* const manifest = FindPart(files, "META-INF/manifest.xml");
-  if (content != nullptr && (manifest != nullptr || FindPart(files, "mimetype") != nullptr)) {
-    // OpenDocument encrypts each part and says so in its manifest. Encrypted Office Open XML is a compound file.
-    if (manifest != nullptr && manifest->bytes.contains(":encryption-data")) return TextOutcome::kEncrypted;
-    const UnzippedFile* const styles = FindPart(files, "styles.xml");
-    return ReadParts(styles == nullptr ? Parts{content} : Parts{content, styles}, /*is_open_document=*/true, text);
+TextOutcome ReadZippedDocument(const Archive& archive, TextCollector* text) {
+  if (IsEncrypted(archive)) return TextOutcome::kEncrypted;
+  const std::vector<const ArchivedFile*> parts = FindTextParts(archive);
+  bool is_readable = !parts.empty();
+  std::size_t bytes_left = kUnpackedXmlBytesMax;
+  for (const ArchivedFile* part : parts) {
+    std::string xml = Unpack(*part, bytes_left);
+    bytes_left -= xml.size();
+    if (xml.starts_with("\xff\xfe") || xml.starts_with("\xfe\xff")) xml = mail::ToUtf8(xml, "utf-16");
+    // Only OpenDocument has these parts outside of a folder.
+    PartReader reader(part->name.find_first_of("/\\") == std::string_view::npos, text);
+    mail::HtmlTokenizer tokenizer(&reader);
+    tokenizer.Add(xml);
+    tokenizer.Finish();
+    text->EndWord();
+    if (text->is_full()) return TextOutcome::kCut;
+    if (bytes_left == 0) return TextOutcome::kTooLarge;
+    is_readable = is_readable && reader.is_complete();
   }
-  const Parts parts = FindOfficeXmlParts(files);
-  if (parts.empty()) return std::nullopt;
-  const TextOutcome outcome = ReadParts(parts, /*is_open_document=*/false, text);
-  // The cells of an .xlsb file are not XML.
-  return FindPart(files, "xl/workbook.bin") == nullptr ? outcome : std::max(outcome, TextOutcome::kUnreadable);
+  return is_readable ? TextOutcome::kExtracted : TextOutcome::kUnreadable;
 }
 
 namespace {
 
-const UnzippedFile* FindPart(std::span<const UnzippedFile> files, std::string_view name) {
-  const auto has_name = [name](const UnzippedFile& file) { return mail::EqualsIgnoreCase(file.name, name); };
-  const auto found = std::ranges::find_if(files, has_name);
-  return found == files.end() ? nullptr : &*found;
-}
-
-// Returns the content types in lower case, by "/" and the name of a part, or by an ending (ECMA-376 part 2, §10.1.2.2).
-std::map<std::string, std::string> ReadContentTypes(std::span<const UnzippedFile> files) {
-  std::map<std::string, std::string> types;
-  const UnzippedFile* const part = FindPart(files, "[Content_Types].xml");
-  const std::optional<mail::XmlElement> root = part == nullptr ? std::nullopt : mail::ParseXml(part->bytes);
-  if (!root) return types;
-  for (const mail::XmlElement& row : root->children) {
-    const std::string_view key = row.FindAttribute(row.name == "Default" ? "Extension" : "PartName").value_or("");
-    types[mail::LowerAscii(key)] = mail::LowerAscii(row.FindAttribute("ContentType").value_or(""));
+std::vector<const ArchivedFile*> FindTextParts(const Archive& archive) {
+  std::vector<const ArchivedFile*> parts;
+  for (const std::string_view prefix : kTextPartPrefixes) {
+    for (const ArchivedFile& file : archive.files) {
+      std::string name = mail::LowerAscii(file.name);
+      std::ranges::replace(name, '\\', '/');  // Some libraries for Windows write these.
+      if (name.starts_with(prefix) && name.ends_with(".xml")) parts.push_back(&file);
+    }
   }
-  return types;
-}
-
-Parts FindOfficeXmlParts(std::span<const UnzippedFile> files) {
-  const std::map<std::string, std::string> types = ReadContentTypes(files);
-  std::multimap<const TextPartKind*, const UnzippedFile*> by_kind;
-  for (const UnzippedFile& file : files) {
-    const std::string name = mail::LowerAscii(file.name);
-    auto type = types.find('/' + name);
-    if (type == types.end()) type = types.find(name.substr(name.rfind('.') + 1));
-    const auto is_of_kind = [&](const TextPartKind& kind) {
-      return (type != types.end() && type->second.ends_with(kind.type_ending)) ||
-             (name.starts_with(kind.usual_prefix) && name.ends_with(".xml"));
-    };
-    const auto* const kind = std::ranges::find_if(kTextPartKinds, is_of_kind);
-    if (kind != kTextPartKinds.end()) by_kind.emplace(kind, &file);
-  }
-  Parts parts;
-  for (const auto& [kind, file] : by_kind) parts.push_back(file);
   return parts;
 }
 
-TextOutcome ReadParts(const Parts& parts, bool is_open_document, TextCollector* text) {
-  TextOutcome outcome = TextOutcome::kExtracted;
-  for (const UnzippedFile* part : parts) {
-    PartReader reader(is_open_document, text);
-    mail::HtmlTokenizer tokenizer(&reader);
-    const bool is_utf16 = part->bytes.starts_with("\xff\xfe") || part->bytes.starts_with("\xfe\xff");
-    tokenizer.Add(is_utf16 ? std::string_view(mail::ToUtf8(part->bytes, "utf-16")) : part->bytes);
-    tokenizer.Finish();
-    text->EndWord();
-    if (text->is_full()) return TextOutcome::kCut;
-    const bool is_damaged = part->outcome == TextOutcome::kExtracted && !reader.is_complete();
-    outcome = std::max(outcome, is_damaged ? TextOutcome::kUnreadable : part->outcome);
-  }
-  return outcome;
+// OpenDocument encrypts each part and says so in its manifest. Encrypted Office Open XML is a compound file.
+bool IsEncrypted(const Archive& archive) {
+  constexpr std::size_t kManifestBytesMax = 1u << 20;
+  if (std::ranges::any_of(archive.files, &ArchivedFile::is_encrypted)) return true;
+  const auto manifest = std::ranges::find(archive.files, "META-INF/manifest.xml", &ArchivedFile::name);
+  return manifest != archive.files.end() && Unpack(*manifest, kManifestBytesMax).contains(":encryption-data");
 }
 
 // The prefix of a namespace is the writer's choice. The tokenizer has put the name in lower case.

@@ -1,15 +1,17 @@
 // The text of Office Open XML (ECMA-376) and OpenDocument files, which are ZIP archives of XML parts.
 #pragma once
 
-#include <optional>
-#include <span>
+#include <cstddef>
 
+#include "filter/decoder/archive.h"
 #include "filter/decoder/documents/text_collector.h"
-#include "filter/decoder/documents/unzip.h"
 
 namespace filter::decoder {
 
-// Returns no outcome if these files are not the parts of such a document. A pure function of hostile bytes.
-std::optional<TextOutcome> ReadZippedDocument(std::span<const UnzippedFile> files, TextCollector* text);
+// Of all parts with text together. Pictures are not unpacked.
+inline constexpr std::size_t kUnpackedXmlBytesMax = 128u << 20;
+
+// A pure function of hostile bytes.
+TextOutcome ReadZippedDocument(const Archive& archive, TextCollector* text);
 
 }  // namespace filter::decoder

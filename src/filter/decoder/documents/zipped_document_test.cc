@@ -7,10 +7,9 @@ namespace {
 
 using namespace std::string_view_literals;
 
-std::optional<TextOutcome> OutcomeOfParts(std::vector<UnzippedFile> parts) {
+TextOutcome OutcomeOfParts(std::vector<ArchivedFile> parts) {
   TextCollector text;
-  parts.push_back({"mimetype"});
-  return ReadZippedDocument(parts, &text);
+  return ReadZippedDocument({.files = std::move(parts)}, &text);
 }
 
 TEST(ZippedDocument, HasTheTextThatAReaderSees) {
@@ -22,7 +21,7 @@ TEST(ZippedDocument, HasTheTextThatAReaderSees) {
       {"word/document.xml", "<p><mc:Choice><t>box</t></mc:Choice><mc:Fallback><t>box</t></mc:Fallback></p>", "box"},
       {"word/header2.xml", "<?xml version='1.0'?><t>&lt;&#xfc;<!-- no --><![CDATA[&amp;]]></t>", "<ü&amp;"},
       {"word/footnotes.xml", "<!DOCTYPE t [<!ENTITY e 'x'>]><t>&e;</t>", "&e;"},
-      {"Word/Footer1.xml", "\xff\xfe<\0t\0>\0\xfc\0<\0/\0t\0>\0"sv, "ü"},
+      {"Word\\Footer1.xml", "\xff\xfe<\0t\0>\0\xfc\0<\0/\0t\0>\0"sv, "ü"},
       {"xl/sharedStrings.xml", "<sst><si><t>東京</t><rPh><t>トウキョウ</t></rPh></si><si><t>b</t></si></sst>",
        "東京 b"},
       {"xl/worksheets/sheet1.xml",
@@ -41,36 +40,27 @@ TEST(ZippedDocument, HasTheTextThatAReaderSees) {
   };
   for (const auto& [name, xml, expected] : cases) {
     TextCollector text;
-    std::vector<UnzippedFile> parts = {{std::string(name), std::string(xml)}};
-    if (!name.contains('/')) parts.insert(parts.end(), {{"mimetype"}, {"content.xml", "<body/>"}});
-    EXPECT_EQ(ReadZippedDocument(parts, &text), TextOutcome::kExtracted) << xml;
+    EXPECT_EQ(ReadZippedDocument({.files = {{.name = name, .packed = xml}}}, &text), TextOutcome::kExtracted) << xml;
     EXPECT_EQ(text.Take(), expected);
   }
 }
 
-TEST(ZippedDocument, FindsPartsOfAnyNameByTheirContentType) {
-  const std::vector<UnzippedFile> parts = {
-      {"top.xml", "<t>second</t>"},
-      {"theme.xml", "<t>no</t>"},
-      {"Content/main.xml", "<t>first</t>"},
-      {"[Content_Types].xml",
-       "\xef\xbb\xbf<Types><Default Extension='xml' ContentType='application/a.document.main+xml'/>"
-       "<Override PartName='/TOP.xml' ContentType='application/a.header+xml'/>"
-       "<Override PartName='/theme.xml' ContentType='application/a.theme+xml'/></Types>"}};
-  TextCollector text;
-  EXPECT_EQ(ReadZippedDocument(parts, &text), TextOutcome::kExtracted);
-  EXPECT_EQ(text.Take(), "first second");
-}
-
 TEST(ZippedDocument, NamesWhatKeepsItFromBeingRead) {
   using enum TextOutcome;
-  EXPECT_EQ(OutcomeOfParts({{"photo.xml", "<t>a</t>"}}), std::nullopt);
-  EXPECT_EQ(OutcomeOfParts({{"content.xml", "<body><p>a</p>"}}), kUnreadable);
-  EXPECT_EQ(OutcomeOfParts({{"content.xml", "<body><p>a</p>", kTooLarge}}), kTooLarge);
-  EXPECT_EQ(OutcomeOfParts({{"content.xml", "", kEncrypted}}), kEncrypted);
-  EXPECT_EQ(OutcomeOfParts({{"content.xml"}, {"META-INF/manifest.xml", "<manifest:encryption-data/>"}}), kEncrypted);
-  EXPECT_EQ(OutcomeOfParts({{"xl/comments1.xml", "<t>a</t>"}, {"xl/workbook.bin"}}), kUnreadable);
-  EXPECT_EQ(OutcomeOfParts({{"content.xml", "<p>" + std::string(kDocumentTextBytesMax + 1, 'a') + "</p>"}}), kCut);
+  EXPECT_EQ(OutcomeOfParts({{.name = "photo.xml", .packed = "<t>a</t>"}}), kUnreadable);
+  EXPECT_EQ(OutcomeOfParts({{.name = "content.xml", .packed = "<body><p>a</p>"}}), kUnreadable);
+  EXPECT_EQ(OutcomeOfParts({{.name = "content.xml", .is_deflated = true, .packed = "\xff"}}), kUnreadable);
+  EXPECT_EQ(OutcomeOfParts({{.name = "content.xml", .is_encrypted = true}}), kEncrypted);
+  EXPECT_EQ(OutcomeOfParts({{.name = "META-INF/manifest.xml", .packed = "<manifest:encryption-data/>"}}), kEncrypted);
+}
+
+TEST(ZippedDocument, StopsAtItsLimits) {
+  const std::string blank = "<a>" + std::string(1u << 20, ' ') + "</a>";
+  const ArchivedFile part{.name = "content.xml", .packed = blank};
+  // Its entries share their bytes, like those of a ZIP bomb. Together they have 60 GiB.
+  EXPECT_EQ(OutcomeOfParts(std::vector(60'000, part)), TextOutcome::kTooLarge);
+  const std::string wordy = "<p>" + std::string(kDocumentTextBytesMax + 1, 'a') + "</p>";
+  EXPECT_EQ(OutcomeOfParts({{.name = "content.xml", .packed = wordy}}), TextOutcome::kCut);
 }
 
 }  // namespace

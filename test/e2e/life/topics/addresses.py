@@ -2,7 +2,7 @@
 
 from life.clients import NotYet
 from life.driver import Site
-from life.model import Alias, Script, require
+from life.model import Alias, require
 from life.plan import Call, operation
 from life.topics.faults import ensure_health
 from life.topics.incoming import send
@@ -45,13 +45,12 @@ def remove_alias_or_list(life):
 
 @operation()
 def moderate_post(life):
-    """The list lasts for one post. Its owner has no script, because the model does not follow the mail that tells an owner."""
+    """The list has no owner and lasts for one post, because the model has no reminders."""
     ensure_health(life)
     address, mail = life.new_address("moderated"), life.new_name("note")
     members = [account.address for account in life.some_of(life.model.accounts.values())]
-    owner = life.one_of(user for user in life.model.users() if user.script == Script() and not user.has_rules)
     decision = life.one_of(["list.approve", "list.reject"])
-    life.step(Call(Site.command, "list.add", address=address, members=members, owners=[owner.address], moderation="everybody",
+    life.step(Call(Site.command, "list.add", address=address, members=members, moderation="everybody",
                    list_fields=life.one_of([False, True])))
     if decision == "list.approve":
         life.model.accept(mail, members)

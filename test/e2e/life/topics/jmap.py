@@ -96,16 +96,6 @@ def jmap_undo_send(life):
 
 
 @operation()
-def jmap_send_now_across_a_kill(life):
-    """The mail must arrive once, also after a later jump of the clock has passed its former time."""
-    require(not life.has_clock_jumped)
-    ensure_health(life)
-    user, mail, recipients = draft(life)
-    life.model.accept(mail, recipients, user)
-    life.step(Call(submit_and_send_now, user.address, mail, recipients), some_kill(life, range(0, 600, 20)))
-
-
-@operation()
 def jmap_push(life):
     user, mail = life.one_of(life.model.users()), life.new_name("note")
     life.model.accept(mail, [user.address])
@@ -210,12 +200,6 @@ def submit_and_cancel(site, address, mail, recipients):
     submission = submit(site, address, mail, recipients, 3600)
     with_jmap(site, address, lambda client, accounts: client.call("EmailSubmission/set", accounts[address],
                                                                   update={submission: {"undoStatus": "canceled"}}))
-
-
-def submit_and_send_now(site, address, mail, recipients):
-    site.originals.rescheduled.add(mail)
-    update = {submit(site, address, mail, recipients, 3600): {"envelope/mailFrom/parameters": None}}
-    with_jmap(site, address, lambda client, accounts: client.call("EmailSubmission/set", accounts[address], update=update))
 
 
 def await_push_of(site, address, mail):

@@ -1,7 +1,6 @@
 """One account at a time moves in from the old server by a master user, in rounds that each find new mail there."""
 
 import json
-import os
 import pathlib
 import tempfile
 import threading
@@ -139,8 +138,6 @@ def import_maildir(site: Site, address: str, mails: list[str]) -> None:
         for part in ("cur", "new", "tmp"):
             pathlib.Path(maildir, part).mkdir()
         for mail in mails:
-            file = pathlib.Path(maildir, "new", mail)
-            file.write_bytes(text_of(mail))
-            os.utime(file, (INTERNAL_DATE, INTERNAL_DATE))  # An equal mail of another date is another mail.
+            pathlib.Path(maildir, "new", mail).write_bytes(text_of(mail))
         counts = json.loads(site.posthorn("import", "maildir", address, maildir, "--no-learn", "--json"))
     assert (counts["imported"], counts["were_there"]) == (0, len(mails)), counts

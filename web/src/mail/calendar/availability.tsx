@@ -136,8 +136,8 @@ export function Availability({ dates, uid, ...props }: Props & { dates?: When[];
     <div class="cal-availability">
       <div class="toolbar">
         <strong>{format("day", when.start)}</strong>
-        <ToolButton icon="left" data-repeats label={t("calendar.day_earlier")} onClick={() => turn(-1)} />
-        <ToolButton icon="right" data-repeats label={t("calendar.day_later")} onClick={() => turn(1)} />
+        <ToolButton icon="left" label={t("calendar.day_earlier")} onClick={() => turn(-1)} />
+        <ToolButton icon="right" label={t("calendar.day_later")} onClick={() => turn(1)} />
       </div>
       <Timetable {...props} />
       <p class="small" role="status">

@@ -67,8 +67,8 @@ function Toolbar({ focus, heading }: { focus: Focus; heading: string }) {
   return (
     <div class="toolbar cal-toolbar">
       <button onClick={showToday}>{t("calendar.today")}</button>
-      <ToolButton icon="left" data-repeats label={t("common.previous")} onClick={() => show(turned(focus, -1))} />
-      <ToolButton icon="right" data-repeats label={t("common.next")} onClick={() => show(turned(focus, 1))} />
+      <ToolButton icon="left" label={t("common.previous")} onClick={() => show(turned(focus, -1))} />
+      <ToolButton icon="right" label={t("common.next")} onClick={() => show(turned(focus, 1))} />
       <h1 id="cal-heading" aria-live="polite">
         {heading}
       </h1>

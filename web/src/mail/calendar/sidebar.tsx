@@ -60,16 +60,10 @@ function SmallMonth({ focus }: { focus: Focus }) {
         <strong>{format("month", month)}</strong>
         <ToolButton
           icon="left"
-          data-repeats
           label={t("calendar.month_earlier")}
           onClick={() => setCursor(startOfMonth(cursor, -1))}
         />
-        <ToolButton
-          icon="right"
-          data-repeats
-          label={t("calendar.month_later")}
-          onClick={() => setCursor(startOfMonth(cursor, 1))}
-        />
+        <ToolButton icon="right" label={t("calendar.month_later")} onClick={() => setCursor(startOfMonth(cursor, 1))} />
       </div>
       <div ref={grid} class="days" onKeyDown={onKeyDown}>
         {days.slice(0, 7).map((day, index) => (

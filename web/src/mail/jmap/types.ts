@@ -124,8 +124,6 @@ export interface EmailBody {
   "header:List-Id:asText": string | null;
   "header:Content-Type"?: string | null;
   "header:X-Original-To:asText:all"?: string[];
-  "header:Sender:asAddresses:all"?: EmailAddress[][];
-  "header:Return-Path"?: string | null;
   "header:Importance"?: string | null;
   "header:X-Priority"?: string | null;
   "header:Disposition-Notification-To:asAddresses"?: EmailAddress[] | null;

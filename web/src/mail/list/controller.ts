@@ -14,9 +14,7 @@ import { countOf, isSelected, NOTHING, only, type RangeEnd, keysBetween, without
 export type Controller = ReturnType<typeof useController>;
 
 export const prefetch = (list: MailList, rows: (Row | undefined)[]) =>
-  list.account.bodies.prefetch(
-    rows.flatMap((row) => (row ? firstShown(row.emails, list.spec.isSearch ? row.email.id : undefined) : [])),
-  );
+  list.account.bodies.prefetch(rows.flatMap((row) => (row ? firstShown(row.emails) : [])));
 
 function rowAt(list: MailList, position: number): Row | undefined {
   const { start, rows } = list.view();
@@ -26,7 +24,7 @@ function rowAt(list: MailList, position: number): Row | undefined {
 export const placeOfRow = ({ spec }: MailList, { email }: Row): Place => ({
   ...place.value,
   threadId: email.threadId,
-  emailId: spec.isUnthreaded || spec.isSearch ? email.id : undefined,
+  emailId: spec.isUnthreaded ? email.id : undefined,
 });
 
 /** The row that is open at that place. */
@@ -139,7 +137,6 @@ export function useController(list: MailList, at: Place, layout: RowLayout) {
     openEmails: list.account
       .thread(at.threadId ?? "")
       ?.filter((email) => list.shows(email) && (openId === at.threadId || email.id === openId)),
-    hit: list.spec.isSearch && at.emailId ? { emailId: at.emailId, filter: list.spec.filter } : undefined,
     cursor,
     open,
     openCursor: () => neighbours[0] && open(neighbours[0]),

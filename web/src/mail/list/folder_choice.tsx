@@ -32,10 +32,11 @@ type IsOffered = (account: MailAccount, folder: Mailbox) => boolean;
 /** Creates a folder in the user's own account. It asks for a name only if none has been typed. */
 function creating(account: MailAccount, submit: string, use: (folder: Mailbox) => void) {
   const create = (path: string) => {
-    if (!/[^\s/]/.test(path))
+    const names = path.split("/").map((name) => name.trim());
+    if (!names.some(Boolean))
       return withFolderDialogs((its) => its.askForName(account, undefined, null, { submit, use }));
     closeDialog();
-    ensurePath(account, path).then(
+    ensurePath(account, names.join("/")).then(
       (id) => {
         const folder = account.mailbox(id);
         if (folder) use(folder);

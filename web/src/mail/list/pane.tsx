@@ -33,7 +33,7 @@ function OpenConversation(props: ConversationProps) {
 }
 
 export function Pane({ controller }: { controller: Controller }) {
-  const { list, openId, openEmails: emails, hit } = controller;
+  const { list, openId, openEmails: emails } = controller;
   if (!openId)
     return (
       <div class="mail-pane idle">
@@ -46,12 +46,7 @@ export function Pane({ controller }: { controller: Controller }) {
       {!emails && <Waiting />}
       {emails?.length === 0 && <Blank icon="mail" text={t("mail.conversation_gone")} />}
       {!!emails?.length && (
-        <OpenConversation
-          key={`${openId} ${hit?.emailId}`}
-          account={list.account}
-          folderId={list.spec.mailboxId}
-          {...{ emails, hit }}
-        />
+        <OpenConversation key={openId} account={list.account} folderId={list.spec.mailboxId} emails={emails} />
       )}
     </section>
   );

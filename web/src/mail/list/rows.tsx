@@ -21,7 +21,10 @@ import { useSwipe } from "./swipe";
 const HOVER_MILLISECONDS = 120;
 let hoverTimer = 0;
 
-/** Only the row under the mouse has them. The keyboard has shortcuts and the context menu instead. */
+/**
+ * Only the row under the mouse has them. The keyboard has shortcuts and the context menu instead. The second click of a
+ * double click would hit the row that has moved up.
+ */
 const HoverButtons = ({ row, conversations }: { row: Row; conversations: Conversations }) => (
   <span class="hover">
     {(["archive", "trash", "read", "snooze"] as const)
@@ -32,7 +35,7 @@ const HoverButtons = ({ row, conversations }: { row: Row; conversations: Convers
           {...{ icon, label }}
           aria-label={`${label}: ${row.email.subject ?? ""}`}
           tabIndex={-1}
-          onClick={() => run()}
+          onClick={({ detail }) => detail === 2 || run()}
         />
       ))}
   </span>

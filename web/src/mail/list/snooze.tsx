@@ -9,24 +9,14 @@ import { formatDate, snoozeChoices } from "./times";
 const localText = (time: Date) =>
   new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
 
-interface TypedTime {
-  initial?: Date;
-  daysMax?: number;
-}
-
-const DAY_MILLISECONDS = 86_400_000;
-
-function TimeChoice({ submit, choose, ...typed }: { submit: string; choose: (time: Date) => void } & TypedTime) {
+function TimeChoice({ submit, choose }: { submit: string; choose: (time: Date) => void }) {
   const choices = snoozeChoices(new Date());
-  const { initial = choices[0]?.time, daysMax = Infinity } = typed;
   const finish = (time: Date) => {
     closeDialog();
     choose(time);
   };
   const finishWithTyped = (text: string) => {
     const time = new Date(text);
-    if (time.getTime() > Date.now() + daysMax * DAY_MILLISECONDS)
-      return Promise.reject(new Error(t("mail.time_too_far", { count: daysMax })));
     return time > new Date() ? Promise.resolve(finish(time)) : Promise.reject(new Error(t("mail.snooze_past")));
   };
   return (
@@ -52,7 +42,7 @@ function TimeChoice({ submit, choose, ...typed }: { submit: string; choose: (tim
           name="time"
           type="datetime-local"
           label={t("mail.snooze_custom")}
-          initial={initial && localText(initial)}
+          initial={choices[0] && localText(choices[0].time)}
           required
         />
       </Form>
@@ -60,8 +50,8 @@ function TimeChoice({ submit, choose, ...typed }: { submit: string; choose: (tim
   );
 }
 
-export const askForTime = (title: string, submit: string, choose: (time: Date) => void, typed?: TypedTime) =>
-  openDialog(title, <TimeChoice submit={submit} choose={choose} {...typed} />);
+export const askForTime = (title: string, submit: string, choose: (time: Date) => void) =>
+  openDialog(title, <TimeChoice submit={submit} choose={choose} />);
 
 export const askForSnoozeTime = (choose: (time: Date) => void) =>
   askForTime(t("mail.snooze_title"), t("mail.snooze"), choose);

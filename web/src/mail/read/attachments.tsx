@@ -1,10 +1,8 @@
 // The files of a message: their list below its header, and the previews of its pictures below its text.
 import { useMemo, useState } from "preact/hooks";
 import { saveFile } from "../../core/download";
-import { useLoading } from "../../core/loading";
 import { t } from "../../core/texts";
 import { Zip } from "../../core/zip";
-import { call } from "../jmap/client";
 import type { BodyPart, Id } from "../jmap/types";
 import { MailIcon } from "../ui/icons";
 import { notifyFailure } from "../ui/toasts";
@@ -16,24 +14,7 @@ import type { Opened } from "./opened";
 import { fileName, filesOf, fileUrl, isMessage, picturesAmong, piecesOf } from "./parts";
 import { Picture } from "./picture";
 
-declare module "../jmap/types" {
-  interface Methods {
-    "Email/findAttachments": [{ accountId: Id; emailId: Id; filter: Filter }, { partIds: string[] }];
-  }
-}
-
-/** Gives the partIds of the files that have a word of the search. If the request fails, the files are just not marked. */
-function useFoundFiles({ account, email, hit }: Opened): (string | null)[] {
-  const values = { accountId: account.id, emailId: email.id, filter: hit?.filter ?? {} };
-  return useLoading(hit && JSON.stringify(values), () => call("Email/findAttachments", values)).data?.partIds ?? [];
-}
-
-interface FileProps {
-  part: BodyPart;
-  isFound: boolean;
-}
-
-function Label({ part, isFound }: FileProps) {
+function Label({ part }: { part: BodyPart }) {
   // A long name is cut in its middle, since its end tells what kind of file it is.
   const [start, end] = splitName(fileName(part));
   const hue = hueOf(part);
@@ -44,21 +25,19 @@ function Label({ part, isFound }: FileProps) {
         <span class="read-cut">{start}</span>
         {end}
       </span>
-      <small class="muted">
-        {formatFileSize(part.size)} {isFound && <mark>{t("read.files.found")}</mark>}
-      </small>
+      <small class="muted">{formatFileSize(part.size)}</small>
     </>
   );
 }
 
-function File({ part, isFound, ...opened }: Opened & FileProps) {
+function File({ part, ...opened }: Opened & { part: BodyPart }) {
   const name = fileName(part);
   const link = { href: fileUrl(opened.account.id, part.blobId, name), download: name };
   const [isOpen, setOpen] = useState(false);
   if (!isMessage(part) && !viewOf(part))
     return (
       <a class="read-file" title={name} {...link}>
-        <Label {...{ part, isFound }} />
+        <Label part={part} />
         <MailIcon name="download" />
       </a>
     );
@@ -69,7 +48,7 @@ function File({ part, isFound, ...opened }: Opened & FileProps) {
   return (
     <>
       <button class="read-file" title={name} {...action}>
-        <Label {...{ part, isFound }} />
+        <Label part={part} />
       </button>
       <a class="button tool" title={saving} aria-label={saving} {...link}>
         <MailIcon name="download" />
@@ -105,7 +84,6 @@ function DownloadAll({ account, email, files }: Opened & { files: BodyPart[] }) 
 
 export function Attachments(opened: Opened) {
   const files = useMemo(() => filesOf(opened.body), [opened.body]);
-  const found = useFoundFiles(opened);
   const size = formatFileSize(files.reduce((sum, part) => sum + part.size, 0));
   return (
     <div class="read-files">
@@ -118,7 +96,7 @@ export function Attachments(opened: Opened) {
       <ul aria-label={t("preview.attachments")}>
         {files.map((part) => (
           <li key={part.partId}>
-            <File {...opened} part={part} isFound={found.includes(part.partId)} />
+            <File {...opened} part={part} />
           </li>
         ))}
       </ul>

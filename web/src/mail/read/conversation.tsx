@@ -15,7 +15,6 @@ import { AnswerButtons, answeredIn } from "./answers";
 import { prepareSpareFrame } from "./empty_frame";
 import { followLink, isPrintKey } from "./frame";
 import { subjectOf } from "./header";
-import type { Hit } from "./hit";
 import { Message } from "./message";
 import { printMessages } from "./on_demand";
 import { withoutTwins } from "./twins";
@@ -32,11 +31,10 @@ export interface ConversationProps {
   folderId?: Id;
   /** Oldest first. */
   emails: Email[];
-  hit?: Hit;
 }
 
 /** What is new to the user, and what is expanded. Both also take in what arrives while the conversation is open. */
-function useExpansion(account: MailAccount, emails: Email[], hitId?: Id) {
+function useExpansion(account: MailAccount, emails: Email[]) {
   const [{ seen, unread, expanded }] = useState({
     seen: new Set<Id>(),
     unread: new Set<Id>(),
@@ -44,16 +42,13 @@ function useExpansion(account: MailAccount, emails: Email[], hitId?: Id) {
   });
   const [, setChanges] = useState(0);
   // A draft arrives anew at each save, so it stays collapsed beside other messages.
-  const written = emails.filter((one) => !account.isDraft(one) || one.id === hitId);
+  const written = emails.filter((one) => !account.isDraft(one));
   const arrived = (written.length > 0 ? written : emails).filter(({ id }) => !seen.has(id));
+  const fresh = arrived.filter(({ keywords }) => !keywords.$seen).map(({ id }) => id);
   for (const { id } of arrived) seen.add(id);
-  for (const { id, keywords } of arrived) if (!keywords.$seen) unread.add(id);
-  const hitAt = arrived.findIndex(({ id }) => id === hitId);
-  // Messages before the hit stay collapsed, or they would push it off the screen when their texts arrive.
-  const later = arrived.slice(Math.max(hitAt, 0));
-  const laterFresh = later.filter(({ id }) => unread.has(id)).slice(0, EXPANDED_UNREAD_MAX);
-  for (const id of [...laterFresh.map(({ id }) => id), ...firstShown(later, hitId)]) expanded.add(id);
-  const answered = answeredIn(account, later);
+  for (const id of fresh) unread.add(id);
+  for (const id of [...fresh.slice(0, EXPANDED_UNREAD_MAX), ...firstShown(arrived)]) expanded.add(id);
+  const answered = answeredIn(account, arrived);
   if (answered) expanded.add(answered.id);
   const expand = (ids: Id[], isExpanded: boolean) => {
     for (const id of ids) expanded[isExpanded ? "add" : "delete"](id);
@@ -70,14 +65,12 @@ function gapIn(emails: Email[], expanded: Set<Id>): Set<Id> {
 
 export function Conversation(props: ConversationProps) {
   useMail();
-  const { account, folderId, hit } = props;
+  const { account, folderId } = props;
   const { emails, twins, lookalikes } = withoutTwins(account, props.emails);
   // eslint-disable-next-line react-hooks/exhaustive-deps -- The text stands for the ids.
   useEffect(() => account.bodies.prefetch(lookalikes), [account, lookalikes.join()]);
   const element = useRef<HTMLDivElement>(null);
-  // The received copy of a mail to oneself is shown as the sent one.
-  const hitId = hit && emails.find(({ id }) => [id, twins.get(id)?.id].includes(hit.emailId))?.id;
-  const { unread, expanded, expand } = useExpansion(account, emails, hitId);
+  const { unread, expanded, expand } = useExpansion(account, emails);
   const [gap, setGap] = useState(() => gapIn(emails, expanded));
   const closeGap = () => setGap(new Set());
   const ids = emails.map(({ id }) => id);
@@ -140,7 +133,6 @@ export function Conversation(props: ConversationProps) {
     <WithAnswers key={email.id} account={account} email={email}>
       <Message
         {...{ account, email, folderId }}
-        hit={email.id === hitId ? hit : undefined}
         twin={twins.get(email.id)}
         isExpanded={expanded.has(email.id)}
         isNew={unread.has(email.id) && emails.length > 1}

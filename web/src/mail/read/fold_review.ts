@@ -1,5 +1,4 @@
-// Opens the folds that hide more than the conversation has said already, or what a search has found.
-import { hasSoughtText } from "./hit";
+// Opens the folds that hide more than the conversation has said already.
 import { hasNewText } from "./new_text";
 import type { Opened } from "./opened";
 
@@ -10,7 +9,6 @@ export type FoldReview = (fold: HTMLDetailsElement, text: string) => void;
 export const foldReviewFor =
   (opened: Opened): FoldReview =>
   (fold, text) => {
-    if (opened.hit && hasSoughtText(opened.hit, text)) return void (fold.open = true);
     // The first message has nothing to be compared with, so its text need not wait hidden for the comparison.
     if (opened.account.thread(opened.email.threadId)?.[0]?.id === opened.email.id)
       return void (fold.open ||= hasNewText(text, []));

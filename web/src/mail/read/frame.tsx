@@ -1,6 +1,5 @@
 // Shows sanitised HTML in a frame, which is as high as its content and follows the page's theme.
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { ignoreSecondClicks } from "../../core/double_clicks";
 import { t } from "../../core/texts";
 import { pauseAfter } from "../jmap/client";
 import { handleShortcut } from "../ui/shortcuts";
@@ -27,7 +26,6 @@ export const isPrintKey = (event: KeyboardEvent) => event.key === "p" && (event.
 
 /** The page around the frame has the shortcuts, and keeps the session alive while the user is active. */
 function forwardInput(page: Document): void {
-  ignoreSecondClicks(page);
   page.addEventListener("click", followLink);
   page.addEventListener("keydown", (event) => {
     if (!isPrintKey(event)) return handleShortcut(event);

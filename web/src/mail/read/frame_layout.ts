@@ -17,7 +17,6 @@ body { overflow-wrap: break-word }
 :is(table, div, body)[data-wide][data-wide] { width: 100% !important }
 :is(td, th, col)[data-wide][data-wide] { width: auto !important }
 img[data-wide][data-wide] { height: auto !important }
-[data-cut][data-cut] { overflow-x: auto !important }
 [data-fold] > summary { display: block; width: 32px; margin: 8px 2px; padding: 4px 0; cursor: pointer; text-align: center;
   font: 700 11px/16px sans-serif; letter-spacing: 1px; color: light-dark(#566173, #a3adbd); border-radius: 12px;
   background: #8883 content-box }
@@ -146,18 +145,7 @@ export function markLongWords(body: HTMLElement): void {
   }
 }
 
-/** A smaller box is meant to hide its content, such as the text for a list's preview. */
-const SHOWN_BOX_PIXELS_MIN = 8;
-
-/** Whether the box clips the side of a text, without an ellipsis that says so. */
-export function cutsText(box: HTMLElement): boolean {
-  const { scrollWidth, clientWidth, clientHeight } = box;
-  if (scrollWidth <= clientWidth + 1 || Math.min(clientWidth, clientHeight) < SHOWN_BOX_PIXELS_MIN) return false;
-  const { overflowX, textOverflow } = getComputedStyle(box);
-  return /hidden|clip/.test(overflowX) && textOverflow === "clip" && !!box.textContent?.trim();
-}
-
-/** First what is too wide gives up its width, and then all shrinks. A box that is left too narrow for its text scrolls. */
+/** First what is too wide gives up its width, and then all shrinks. */
 export function fitWidth(body: HTMLElement): void {
   const root = body.ownerDocument.documentElement;
   const width = root.clientWidth;
@@ -172,7 +160,6 @@ export function fitWidth(body: HTMLElement): void {
   const zoom = width / root.scrollWidth;
   if (overflows() && ("paper" in root.dataset || zoom >= LETTER_ZOOM_MIN))
     body.style.setProperty("zoom", String(Math.max(DESIGN_ZOOM_MIN, zoom)), "important");
-  for (const box of elementsOf(body).filter(cutsText)) box.dataset.cut = "";
 }
 
 export function heightOf(body: HTMLElement): number {

@@ -21,7 +21,6 @@ import { allowSender, isInJunk, isSenderAllowed, senderChanges, verifiedSender }
 import { Content } from "./content";
 import { Explanation } from "./explanation";
 import { fullName, HeaderFacts, isImportant, otherReplyTo } from "./header";
-import type { Hit } from "./hit";
 import {
   askForEncoding,
   Delivery,
@@ -37,7 +36,6 @@ import { isFromOutside } from "./outside";
 import { calendarPartOf, hasPlainAlternative } from "./parts";
 import { Person } from "./person";
 import { blockSender, canBlock, canUnsubscribe, unsubscribe, unsubscribed } from "./sender_actions";
-import { writerOf } from "./writer";
 
 const isIn = (account: MailAccount, email: Email, role: Role) => email.mailboxIds[account.withRole(role)?.id ?? ""];
 
@@ -147,7 +145,6 @@ function Recipients(opened: Opened) {
   const [before, after] = t("read.to", { names: "\n" }).split("\n");
   const replyTo = otherReplyTo(opened).map((one) => withoutBidiControls(one.email));
   const folders = Object.keys(email.mailboxIds).flatMap((id) => account.mailbox(id) ?? []);
-  const writer = !account.isOwn && isIn(account, email, "sent") && writerOf(body);
   return (
     <>
       <div class="read-recipients">
@@ -158,7 +155,6 @@ function Recipients(opened: Opened) {
         </button>
         <Unsubscribe {...opened} />
       </div>
-      {writer && !isOpen && <p class="read-reply-to">{t("read.written_by", { name: fullName(writer) })}</p>}
       {replyTo.length > 0 && !isOpen && (
         <p class="read-reply-to">{t("read.replies_to", { address: replyTo.join(", ") })}</p>
       )}
@@ -205,7 +201,6 @@ interface Props {
   email: Email;
   /** The received copy of a mail to oneself. */
   twin?: Email;
-  hit?: Hit;
   folderId?: Id;
   isExpanded: boolean;
   /** It was unread when the conversation was opened, or has come since. */
@@ -215,12 +210,12 @@ interface Props {
   toggle: () => void;
 }
 
-export function Message({ account, email, twin, hit, folderId, isExpanded, isNew, folders, toggle }: Props) {
+export function Message({ account, email, twin, folderId, isExpanded, isNew, folders, toggle }: Props) {
   const stored = isExpanded ? account.bodies.get(email.id) : undefined;
   const reading = useStore(readings)[email.id];
   // eslint-disable-next-line react-hooks/exhaustive-deps -- `asChosen` reads the choice.
   const body = useMemo(() => stored && asChosen(stored), [stored, reading]);
-  const opened = body && { account, email, body, hit };
+  const opened = body && { account, email, body };
   const calendar = body && calendarPartOf(body);
   const [from] = email.from ?? [];
   const name = from ? nameOf(from) : t("read.no_sender");

@@ -1,5 +1,5 @@
 // Fits HTML to the width of a printed page, where nothing can be scrolled.
-import { cutsText, markLongWords } from "./frame_layout";
+import { markLongWords } from "./frame_layout";
 import { elementsOf } from "./sanitise";
 
 export const PAPER_STYLE = `
@@ -18,25 +18,21 @@ const CONCESSIONS: [zoomMin: number, property: string, value: string][] = [
 /** What is still wider has been placed far outside. */
 const ZOOM_MIN = 0.25;
 
-function showAllOf(boxes: HTMLElement[]): void {
-  for (const { style } of boxes) {
-    style.setProperty("overflow", "visible", "important");
-    for (const property of ["height", "max-height"]) style.setProperty(property, "initial", "important");
-  }
-}
-
 /** `host` has `body` in its shadow tree, and is as wide as the page. */
 export function fitToPaper(host: HTMLElement, body: HTMLElement): void {
   const elements = elementsOf(body);
   // Only what overflows at the end of a line is measured.
   host.dir = getComputedStyle(body).direction;
   markLongWords(body);
-  showAllOf(elements.filter((one) => /auto|scroll/.test(getComputedStyle(one).overflowX) || cutsText(one)));
+  const scrolling = elements.filter((one) => /auto|scroll/.test(getComputedStyle(one).overflowX));
+  for (const { style } of scrolling) {
+    style.setProperty("overflow", "visible", "important");
+    for (const property of ["height", "max-height"]) style.setProperty(property, "initial", "important");
+  }
   const zoom = () => host.clientWidth / (host.scrollWidth || 1);
   for (const [zoomMin, property, value] of CONCESSIONS) {
     if (zoom() >= zoomMin) break;
     for (const one of elements) if (one.localName !== "img") one.style.setProperty(property, value, "important");
-    showAllOf(elements.filter(cutsText));
   }
   // Smaller letters are not exactly as much narrower.
   if (zoom() < 1) host.style.zoom = String(Math.max(ZOOM_MIN, zoom() * 0.98));

@@ -87,21 +87,9 @@ function Viewer({ accountId, files, first }: { accountId: Id; files: BodyPart[];
         <span>
           {files.length > 1 && (
             <>
-              <ToolButton
-                icon="left"
-                data-repeats
-                class="step"
-                label={t("read.viewer.previous")}
-                onClick={() => step(-1)}
-              />
+              <ToolButton icon="left" class="step" label={t("read.viewer.previous")} onClick={() => step(-1)} />
               {t("read.viewer.place", { number: at + 1, count: files.length })}
-              <ToolButton
-                icon="right"
-                data-repeats
-                class="step"
-                label={t("read.viewer.next")}
-                onClick={() => step(1)}
-              />
+              <ToolButton icon="right" class="step" label={t("read.viewer.next")} onClick={() => step(1)} />
             </>
           )}
           <ToolButton

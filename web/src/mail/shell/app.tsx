@@ -135,8 +135,6 @@ export function App({ isHidden }: { isHidden: boolean }) {
   }, [isDrawerOpen, side]);
   const closeDrawer = (event: Event) => {
     const { key } = event as KeyboardEvent;
-    // The shortcut of that key would also close the conversation behind the drawer.
-    if (key === "Escape" && isDrawerOpen) event.preventDefault();
     if (key ? key === "Escape" : (event.target as Element).closest("a, .compose, .mail-shade")) setDrawerOpen(false);
   };
   const menuButton = (

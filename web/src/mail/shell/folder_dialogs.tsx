@@ -1,7 +1,4 @@
 // Creating, renaming, colouring, emptying and deleting folders.
-import { api } from "../../core/api";
-import { isAtOrBelow, resolvePath } from "../../core/folder_paths";
-import { myAddress } from "../../core/session";
 import { t } from "../../core/texts";
 import { ask, closeDialog, showDialog } from "../../ui/dialog";
 import { Input, type Options, Select, type Values } from "../../ui/form";
@@ -17,7 +14,6 @@ import type { MailAccount } from "../store/account";
 import { STATE_PROPERTIES } from "../store/email_cache";
 import type { Folder } from "../store/folders";
 import type { MailList } from "../store/list";
-import { namedFolders, serverPath } from "../store/paths";
 import { MailIcon } from "../ui/icons";
 import { notify, reasonOf } from "../ui/toasts";
 import { cancelDeleted, submissions } from "../write/submissions";
@@ -29,23 +25,6 @@ function explain(error: unknown): never {
 
 function isWithin(account: MailAccount, folder: Mailbox | undefined, ancestorId: Id | undefined): boolean {
   return !!folder && (folder.id === ancestorId || isWithin(account, account.mailbox(folder.parentId), ancestorId));
-}
-
-/** Returns a sentence for each of the user's rules that files into the folder or below it. */
-async function warnOfRules(account: MailAccount, path: string): Promise<string[]> {
-  const saved = await api.get("/accounts/{address}/rules", { address: myAddress() }).catch(() => undefined);
-  const roots = account.isOwn ? [path] : ["Shared", "Other Users"].map((top) => `${top}/${account.name}/${path}`);
-  return (saved && !saved.suspended ? saved.rules : [])
-    .filter(({ action, target }) => action === "move" && roots.some((root) => isAtOrBelow(target, root)))
-    .map(({ name, target }) => t("mail.folder_has_rule", { rule: name, folder: target }));
-}
-
-/** Whether the user already sees another folder by that name there, if only in translation. */
-function isTaken(account: MailAccount, name: string, parentId: Id | null, folder?: Mailbox): boolean {
-  const parent = account.mailbox(parentId);
-  const others = namedFolders(account).filter(({ id }) => id !== folder?.id);
-  const path = resolvePath(parent ? `${serverPath(account, parent)}/${name}` : name, others);
-  return others.some((one) => one.name === path);
 }
 
 /** What a new folder is wanted for. */
@@ -71,14 +50,10 @@ export function askForName(
   const save = async (values: Values) => {
     const [name, parentId] = [values.text("name"), values.text("parent") || null];
     if (name === "" || name.includes("/")) throw new Error(t("mail.folder_name_wrong"));
-    if (isTaken(account, name, parentId, folder)) throw new Error(t("jmap_error.alreadyExists"));
-    const oldPath = folder && serverPath(account, folder);
+    if (account.mailboxes().some((one) => one.name === name && one.parentId === parentId && one.id !== folder?.id))
+      throw new Error(t("jmap_error.alreadyExists"));
     const saved = account.mailbox(await account.setMailbox(folder?.id, { name, parentId }).catch(explain));
     if (saved) purpose?.use(saved);
-    if (!saved || !oldPath || oldPath === serverPath(account, saved)) return;
-    // Rules follow their folder, but not into the Trash.
-    const warnings = await warnOfRules(account, oldPath);
-    if (warnings.length > 0) notify({ text: warnings.join(" ") });
   };
   ask({
     title: folder ? t("mail.rename_folder") : t("mail.new_folder"),
@@ -153,12 +128,10 @@ async function deleteFolder(account: MailAccount, { id, totalEmails }: Folder): 
   if (accountId === account.id && mailboxId === id) go({}, { replace: true });
 }
 
-export async function askToDelete(account: MailAccount, folder: Folder): Promise<void> {
-  const warnings = await warnOfRules(account, serverPath(account, folder));
+export function askToDelete(account: MailAccount, folder: Folder): void {
   ask({
     title: t("mail.delete_folder_title", { folder: folder.name }),
     text: t(folder.totalEmails > 0 ? "mail.delete_folder_text" : "mail.folder_empty", { count: folder.totalEmails }),
-    fields: warnings.map((text) => <p key={text}>{text}</p>),
     submit: t("mail.delete_folder"),
     isDangerous: true,
     run: () => deleteFolder(account, folder).catch(explain),

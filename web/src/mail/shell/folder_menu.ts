@@ -48,6 +48,6 @@ export function folderMenu(account: MailAccount, folder: Folder, shown?: MailLis
       run: () => withFileDialogs((its) => its.askToExport(account, folder)),
     },
     item(mayEmpty(folder), "trash", t("mail.empty_folder"), (its) => its.askToEmpty(list, folder)),
-    item(rights.mayDelete && !role, "close", t("mail.delete_folder"), (its) => void its.askToDelete(account, folder)),
+    item(rights.mayDelete && !role, "close", t("mail.delete_folder"), (its) => its.askToDelete(account, folder)),
   ];
 }

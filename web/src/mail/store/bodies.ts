@@ -22,8 +22,6 @@ const PROPERTIES: (keyof EmailBody)[] = [
   "header:List-Post:asURLs",
   "header:List-Id:asText",
   "header:X-Original-To:asText:all",
-  "header:Sender:asAddresses:all",
-  "header:Return-Path",
   "header:Importance",
   "header:X-Priority",
   "header:Disposition-Notification-To:asAddresses",
@@ -56,11 +54,10 @@ export const CACHED_CHARACTERS_MAX = 16_000_000;
 const weightOf = (body: EmailBody) =>
   Object.values(body.bodyValues).reduce((sum, { value }) => sum + value.length, 20_000);
 
-/** Those that a conversation shows when it is opened: a search's hit, the first unread ones, and the last. */
-export function firstShown(emails: Email[], hitId?: Id): Id[] {
-  const hit = emails.filter(({ id }) => id === hitId);
+/** Those that a conversation shows when it is opened: the last, and the first unread ones. */
+export function firstShown(emails: Email[]): Id[] {
   const unread = emails.filter(({ keywords }) => !keywords.$seen).slice(0, 3);
-  return [...new Set([...hit, ...unread, ...emails.slice(-1)].map(({ id }) => id))];
+  return [...new Set([...unread, ...emails.slice(-1)].map(({ id }) => id))];
 }
 
 export class Bodies {

@@ -37,17 +37,13 @@ function isMeantForTarget({ target, key }: KeyboardEvent): boolean {
   return Boolean(element?.closest?.(key === "Enter" ? `${TYPING}, a, button, summary` : TYPING));
 }
 
-/** The dialog may just have been closed by this very key. */
-const isInDialog = (event: KeyboardEvent) =>
-  !!document.querySelector("dialog[open]") || event.composedPath().some((one) => one instanceof HTMLDialogElement);
-
 let firstKey = { key: "", at: 0 };
 
 export function handleShortcut(event: KeyboardEvent): void {
   const hasModifier = (event.ctrlKey || event.metaKey || event.altKey) && !event.getModifierState("AltGraph");
   if (event.defaultPrevented || hasModifier || event.key === "Shift" || isComposing(event)) return;
   const { me } = session.value;
-  if (!me || me.required_step || isMeantForTarget(event) || isInDialog(event)) return;
+  if (!me || me.required_step || isMeantForTarget(event) || document.querySelector("dialog[open]")) return;
   // Speech input types letters, so those can be turned off (WCAG 2.1.4).
   if (event.key.length === 1 && shortcutChoice.value === "off") return;
   const all = activeShortcuts().filter((one) => one.run);
@@ -56,6 +52,6 @@ export function handleShortcut(event: KeyboardEvent): void {
   firstKey = { key: event.key, at: isFirst ? Date.now() : 0 };
   const found = all.find((one) => one.keys.includes(typed));
   if (found) event.preventDefault();
-  // A key that is held down would act on one conversation after the other, or close one thing after the other.
-  if (!event.repeat || (found?.group !== "act" && event.key !== "Escape")) found?.run?.();
+  // A key that is held down would act on one conversation after the other.
+  if (!event.repeat || found?.group !== "act") found?.run?.();
 }

@@ -25,7 +25,6 @@ import {
   convertedBody,
   firstBody,
   forwardSubject,
-  parentIdOf,
   quotation,
   referencesAfter,
   replySubject,
@@ -229,14 +228,15 @@ export async function answerContent(kind: Answer, account: MailAccount, email: E
   const quoted = body === undefined ? "" : quotation({ heading: headingOf(mail, isForward), body, isForward }, isRich);
   const place = whereaboutsOf(account, email);
   const content = emptyContent(all, answeringAddress(all, mail, place), "", quoted);
-  const messageId = [parentIdOf(mail)];
+  const keyword = isForward ? "$forwarded" : "$answered";
   return {
     ...content,
     ...(!isForward && replyRecipients(all, mail, content.from.email, kind === "replyAll", place)),
     subject: (isForward ? forwardSubject : replySubject)(mail.subject ?? ""),
     attachments: attachments.filter(({ isInline }) => isInline || isForward),
-    inReplyTo: isForward ? [] : messageId,
-    references: referencesAfter({ ...mail, messageId }),
+    inReplyTo: isForward ? [] : writableIds(mail.messageId),
+    references: referencesAfter(mail),
+    answers: email.keywords[keyword] ? undefined : { accountId: account.id, emailId: email.id, keyword },
     below: { accountId: account.id, emailId: email.id, kind },
     isQuoteFolded: quoted !== "",
   };
@@ -278,16 +278,18 @@ export async function draftContent(accountId: Id, emailId: Id): Promise<Content>
   const whole = addWhole(batch, accountId, emailId);
   const own = batch.add("Email/get", { accountId, ids: [emailId], properties: ["threadId"] });
   const thread = batch.add("Thread/get", { accountId, "#ids": own.ref("/list/*/threadId") });
-  const properties = ["messageId"];
+  const properties = ["messageId", "keywords"];
   const relatives = batch.add("Email/get", { accountId, "#ids": thread.ref("/list/*/emailIds"), properties });
   const [all] = await Promise.all([identities.load(accountId), batch.sendPatiently()]);
   const mail = whole();
   const [inReplyTo, references] = [writableIds(mail.inReplyTo), writableIds(mail.references)];
+  const keyword = inReplyTo.length > 0 ? "$answered" : "$forwarded";
   const parentId = inReplyTo[0] ?? references.at(-1);
   const parent = relatives.resultIfAny?.list.find(({ messageId }) => parentId && messageId?.[0] === parentId);
   return {
     ...editable(all, mail, accountId, accountId, mail.from?.[0]?.email),
     ...{ ...wishesOf(mail), inReplyTo, references },
     below: parent && { accountId, emailId: parent.id },
+    answers: parent && !parent.keywords[keyword] ? { accountId, emailId: parent.id, keyword } : undefined,
   };
 }

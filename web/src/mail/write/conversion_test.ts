@@ -5,7 +5,6 @@ import {
   convertedBody,
   firstBody,
   forwardSubject,
-  parentIdOf,
   quotation,
   referencesAfter,
   replySubject,
@@ -74,11 +73,6 @@ test("answers drop the tag of mail from outside", () => {
   assert.equal(replySubject("[EXTERNAL] Re: plan"), "Re: plan");
   assert.equal(replySubject("AW: [EXTERNAL] [list] plan"), "Re: [list] plan");
   assert.equal(forwardSubject("[EXTERNAL] Why [EXTERNAL]?"), "Fwd: Why [EXTERNAL]?");
-});
-
-test("a message without a usable Message-ID is named by its Email's id", () => {
-  const ids = [["a@x"], null, ["b c"]].map((messageId) => parentIdOf({ id: "M1", messageId }));
-  assert.deepEqual(ids, ["a@x", "M1@email-id.invalid", "M1@email-id.invalid"]);
 });
 
 test("references keep the first and the latest ids", () => {

@@ -42,7 +42,7 @@ export interface DraftServer {
   /** Gives the submission's id, or fails with stateMismatch if the submissions are no longer in `state`. */
   submit(content: Content, sending: Sending, state: string): Promise<Id>;
   /** Moves a submitted Email out of the drafts. */
-  fileAsSent(id: Id): Promise<void>;
+  fileAsSent(id: Id, content: Content): Promise<void>;
 }
 
 export interface Surroundings {
@@ -362,7 +362,7 @@ export class Draft {
     this.update({ submittedIds: [...new Set([...submittedIds, sending.emailId])] });
     await this.keep();
     this.submissionId = earlier?.id ?? (await server.submit(this.content, sending, state));
-    await server.fileAsSent(earlier?.emailId ?? sending.emailId).catch((error: unknown) => {
+    await server.fileAsSent(earlier?.emailId ?? sending.emailId, this.content).catch((error: unknown) => {
       if (isRetried(error)) throw error; // The mail is sent, so nothing may tell its user otherwise.
     });
     await this.finish();

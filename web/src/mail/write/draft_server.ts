@@ -8,7 +8,6 @@ import { distinct } from "./addresses";
 import { type DraftServer, Refusal, type Version } from "./draft";
 import type { Sending } from "./draft_record";
 import { emailOf, newBlobIds, recipientsOf } from "./message";
-import { holdOf } from "./schedule";
 import type { Attachment, Content } from "./types";
 
 /** A node that has died without closing its connections never answers. */
@@ -48,6 +47,11 @@ export function post(url: string, file: Blob, onProgress: (share: number) => voi
     request.setRequestHeader("Content-Type", "application/octet-stream");
     request.send(file);
   });
+}
+
+function holdOf({ at, undoSeconds }: Sending): Record<string, string> | null {
+  if (at && at > Date.now()) return { HOLDUNTIL: new Date(at).toISOString().replace(/\.\d+/, "") };
+  return undoSeconds > 0 ? { HOLDFOR: String(undoSeconds) } : null;
 }
 
 export async function filing(account: MailAccount, role: "drafts" | "sent" | "trash"): Promise<Patch> {
@@ -125,7 +129,7 @@ export class JmapDraftServer implements DraftServer {
   }
 
   async trash(id: Id): Promise<void> {
-    await this.update(id, await filing(this.account, "trash"));
+    await this.update(this.account, id, await filing(this.account, "trash"));
   }
 
   submissions() {
@@ -159,8 +163,10 @@ export class JmapDraftServer implements DraftServer {
     return created.mail.id;
   }
 
-  async fileAsSent(id: Id): Promise<void> {
-    if (id !== this.filedId) await this.update(id, await filing(this.account, "sent"));
+  async fileAsSent(id: Id, { answers }: Content): Promise<void> {
+    if (id !== this.filedId) await this.update(this.account, id, await filing(this.account, "sent"));
+    const source = answers && findAccount(answers.accountId);
+    if (source) await this.update(source, answers.emailId, { [`keywords/${answers.keyword}`]: true });
   }
 
   private get account(): MailAccount {
@@ -169,8 +175,7 @@ export class JmapDraftServer implements DraftServer {
     return account;
   }
 
-  private async update(id: Id, patch: Patch): Promise<void> {
-    const { account } = this;
+  private async update(account: MailAccount, id: Id, patch: Patch): Promise<void> {
     const { notUpdated } = await callOnce("Email/set", { accountId: account.id, update: { [id]: patch } });
     const refusal = notUpdated?.[id];
     if (refusal && refusal.type !== "notFound") throw new Refusal(refusal);

@@ -4,7 +4,7 @@ import { withHeldImages } from "../read/sanitise";
 import { htmlToText } from "./conversion";
 import { documentOf } from "./direction";
 import { fieldsOfMarks } from "./marks";
-import type { Attachment, Content } from "./types";
+import type { Attachment, Content, EmailSubmission } from "./types";
 
 export const cidOfAttachment = ({ key }: Attachment) => `${key}@posthorn`;
 
@@ -13,6 +13,19 @@ export const usedAttachments = ({ attachments, isRich, body }: Content) =>
   attachments.filter(({ isInline, key }) => !isInline || (isRich && body.includes(key)));
 
 export const recipientsOf = ({ to, cc, bcc }: Pick<Content, "to" | "cc" | "bcc">) => [...to, ...cc, ...bcc];
+
+/** Whether it would go from and to just the addresses of that envelope. Another program may have chosen others. */
+export function fitsEnvelope(
+  content: Pick<Content, "from" | "to" | "cc" | "bcc">,
+  envelope: EmailSubmission["envelope"],
+): boolean {
+  const listed = (all: { email: string }[]) => [...new Set(all.map(({ email }) => email.toLowerCase()))].sort().join();
+  return (
+    !!envelope &&
+    listed([content.from]) === listed([envelope.mailFrom]) &&
+    listed(recipientsOf(content)) === listed(envelope.rcptTo)
+  );
+}
 
 /** Base64 with its line ends. */
 const ENCODED_GROWTH = 78 / 57;

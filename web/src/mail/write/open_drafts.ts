@@ -15,7 +15,6 @@ import { Draft, type Surroundings } from "./draft";
 import { type DraftRecord, isSafe, isSettled, newRecord } from "./draft_record";
 import { filing, JmapDraftServer } from "./draft_server";
 import { forgetDraft, isStorageBroken, keepDraft, keptDraftKeys, readDraft } from "./draft_storage";
-import type { Timing } from "./schedule";
 import { cancelSubmission, submissions } from "./submissions";
 import { sentCount } from "./sent_count";
 import type { Content } from "./types";
@@ -72,9 +71,9 @@ export function openComposer(accountId: Id, content: Content, emailId?: Id): Dra
   return draft;
 }
 
-export async function openServerDraft(accountId: Id, emailId: Id, formerTime?: number): Promise<void> {
+export async function openServerDraft(accountId: Id, emailId: Id): Promise<void> {
   const open = openDrafts.value.find(({ record }) => [record.emailId, ...record.obsoleteIds].includes(emailId));
-  if (!open) openComposer(accountId, { ...(await draftContent(accountId, emailId)), formerTime }, emailId);
+  if (!open) openComposer(accountId, await draftContent(accountId, emailId), emailId);
   else if (open.record.intent === "edit") frontDraft.set(open);
 }
 
@@ -97,11 +96,13 @@ export async function openSuccessor(draft: Draft): Promise<void> {
   else notify({ text: t("write.no_successor") });
 }
 
-async function undoSend(account: MailAccount, submissionId: Id, record: DraftRecord): Promise<void> {
-  const { emailId = "", content, sending } = record;
+async function undoSend(account: MailAccount, submissionId: Id, { emailId = "", content }: DraftRecord): Promise<void> {
   await cancelSubmission(account, submissionId);
+  const { answers, below } = content;
+  const unmark = answers && { [answers.emailId]: { [`keywords/${answers.keyword}`]: null } };
+  if (answers) await call("Email/set", { accountId: answers.accountId, update: unmark }).catch(() => undefined);
   await draftContent(account.id, emailId).then(
-    (again) => openComposer(account.id, { ...again, below: content.below, formerTime: sending?.at }, emailId),
+    (again) => openComposer(account.id, { ...again, answers, below }, emailId),
     () => notify({ text: t("write.canceled_only") }),
   );
 }
@@ -113,32 +114,25 @@ async function undoDiscard(account: MailAccount, emailId: Id): Promise<void> {
 
 const TOLD_SUBJECT = /^(.{50}).{2,}$/su;
 
-const undoing = (work: () => Promise<unknown>) => () =>
-  void work().catch((error: unknown) => notifyFailure(t("mail.undo_failed"), error));
-
-/** Tells that a message has been sent or scheduled, and offers `undo` while that can succeed. */
-export function tellSending(subject: string, { at, undoSeconds }: Timing, undo: () => Promise<unknown>): void {
-  const told = withoutBidiControls(subject).trim().replace(TOLD_SUBJECT, "$1…");
-  const text = t("write.sent", { subject: told || t("common.no_subject") });
-  if (at) notify({ text: scheduledText(new Date(at).toISOString()), undo: undoing(undo) });
-  else if (undoSeconds > 0) notify({ text, undo: undoing(undo), seconds: undoSeconds - 1 });
-  else notify({ text });
-}
-
-export const scheduledText = (time: string) => t("write.scheduled_for", { time: formatTime(time) });
-
 function tellOutcome({ record, submissionId }: Draft): void {
-  const { intent, sending, emailId, revision, content } = record;
+  const { intent, sending, emailId, revision } = record;
   const account = findAccount(record.accountId);
   if (!account || !emailId) return;
   account.sync();
-  if (intent === "close" && content.formerTime) notify({ text: t("write.canceled") });
-  else if (intent === "close" && revision > 0) notify({ text: t("write.saved_draft") });
+  const undoing = (work: () => Promise<void>) => () =>
+    void work().catch((error: unknown) => notifyFailure(t("mail.undo_failed"), error));
+  if (intent === "close" && revision > 0) notify({ text: t("write.saved_draft") });
   if (intent === "discard") notify({ text: t("write.discarded"), undo: undoing(() => undoDiscard(account, emailId)) });
   if (!sending || !submissionId) return;
   submissions.refresh(account.id);
   sentCount.set(sentCount.value + 1);
-  tellSending(content.subject, sending, () => undoSend(account, submissionId, record));
+  const undo = undoing(() => undoSend(account, submissionId, record));
+  const subject = withoutBidiControls(record.content.subject).trim().replace(TOLD_SUBJECT, "$1…");
+  const text = t("write.sent", { subject: subject || t("common.no_subject") });
+  if (sending.at)
+    notify({ text: t("write.scheduled_for", { time: formatTime(new Date(sending.at).toISOString()) }), undo });
+  else if (sending.undoSeconds > 0) notify({ text, undo, seconds: sending.undoSeconds - 1 });
+  else notify({ text });
 }
 
 /**

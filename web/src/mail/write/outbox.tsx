@@ -6,28 +6,48 @@ import { t } from "../../core/texts";
 import { ActionButton } from "../../ui/action";
 import { Badge, Card, Page } from "../../ui/layout";
 import { call } from "../jmap/client";
-import type { Email } from "../jmap/types";
+import type { Email, Id } from "../jmap/types";
+import { askForTime } from "../list/snooze";
 import { linkTo } from "../place";
 import { allAccounts, ownAccount } from "../store/accounts";
 import { withoutBidiControls } from "../ui/people";
 import { FailureText, notify, notifyFailure } from "../ui/toasts";
-import { openServerDraft, scheduledText, tellSending } from "./open_drafts";
+import { draftContent } from "./beginnings";
+import { JmapDraftServer } from "./draft_server";
+import { fitsEnvelope } from "./message";
+import { openComposer, openServerDraft } from "./open_drafts";
 import { undoSeconds } from "./preferences";
-import type { Timing } from "./schedule";
-import { askForSendTime } from "./send_time";
-import { cancelSubmission, holdReasonOf, releaseSubmission, reschedule, submissions } from "./submissions";
+import { cancelSubmission, holdReasonOf, releaseSubmission, submissions } from "./submissions";
 import { useWaiting, type Waiting } from "./waiting";
 
 type Copy = Pick<Email, "subject" | "threadId" | "mailboxIds">;
 
-/** The mail itself is not touched, so no failure can lose it or send it twice. */
-async function changeTiming({ account, submission }: Waiting, subject: string, timing: Timing): Promise<void> {
-  const after = await reschedule(account, submission, timing);
-  const restore = async () => {
-    await reschedule(account, submission, { at: Date.parse(submission.sendAt), undoSeconds: 0 });
-    notify({ text: scheduledText(submission.sendAt) });
-  };
-  tellSending(subject, after?.undoStatus === "final" ? { undoSeconds: 0 } : timing, restore);
+/** Whether another client has signed or encrypted it. */
+async function isSealed(accountId: Id, emailId: Id): Promise<boolean> {
+  const { list } = await call("Email/get", { accountId, ids: [emailId], properties: ["header:Content-Type"] });
+  return /^\s*(multipart\/(signed|encrypted)|application\/(x-)?pkcs7-mime)/i.test(
+    list[0]?.["header:Content-Type"] ?? "",
+  );
+}
+
+/**
+ * A submission's time cannot change, and neither can the Date field of its Email. So both are made anew. A sealed mail
+ * keeps its bytes and its Date, because the composer cannot seal it again.
+ */
+async function sendAgain({ account, submission }: Waiting, at?: Date): Promise<void> {
+  const { emailId } = submission;
+  const [content, keepsBytes] = await Promise.all([draftContent(account.id, emailId), isSealed(account.id, emailId)]);
+  const fits = fitsEnvelope(content, submission.envelope);
+  await cancelSubmission(account, submission.id);
+  if (keepsBytes && fits) {
+    const server = new JmapDraftServer(account.id);
+    const sending = { since: Date.now(), at: at?.getTime(), undoSeconds: 0, emailId };
+    await server.submit(content, sending, (await server.submissions()).state);
+    return submissions.refresh(account.id);
+  }
+  const draft = openComposer(account.id, content, emailId);
+  if (fits) draft.send(at ? 0 : undoSeconds(), at?.getTime());
+  else notify({ text: t("write.canceled") });
 }
 
 function Subject({ account, submission, copy }: Waiting & { copy: Copy }) {
@@ -55,17 +75,14 @@ function Row({ copy, missing, ...waiting }: Waiting & { copy?: Copy; missing: st
   };
   const edit = async () => {
     await cancelSubmission(account, id);
-    await openServerDraft(account.id, emailId, Date.parse(sendAt)).catch((error: unknown) =>
-      notifyFailure(`${t("write.canceled")} ${t("write.failed.open")}`, error),
-    );
+    await openServerDraft(account.id, emailId).catch((error: unknown) => notifyFailure(t("write.failed.open"), error));
   };
   const remove = async () => {
     await cancelSubmission(account, id, "trash");
     notify({ text: t("write.canceled_deleted") });
   };
-  const sendBy = (timing: Timing) => attempt(() => changeTiming(waiting, copy?.subject ?? "", timing))();
-  const sendAtTime = (time: Date) => void sendBy({ at: time.getTime(), undoSeconds: 0 });
-  const changeTime = () => askForSendTime(t("write.change_time"), account.id, Date.parse(sendAt), sendAtTime);
+  const changeTime = () =>
+    askForTime(t("write.change_time"), t("write.schedule"), (time) => void attempt(() => sendAgain(waiting, time))());
   const release = async () => {
     await releaseSubmission(account, id);
     notify({ text: t("write.released") });
@@ -98,7 +115,7 @@ function Row({ copy, missing, ...waiting }: Waiting & { copy?: Copy; missing: st
         )}
         {copy && !reason && (
           <>
-            <ActionButton run={() => sendBy({ undoSeconds: undoSeconds() })}>{t("write.send_now")}</ActionButton>
+            <ActionButton run={attempt(() => sendAgain(waiting))}>{t("write.send_now")}</ActionButton>
             <button type="button" onClick={changeTime}>
               {t("write.change_time")}
             </button>

@@ -27,10 +27,6 @@ interface Ancestry {
 /** The server refuses to write ids that are malformed. */
 export const writableIds = (ids: string[] | null) => (ids ?? []).filter((id) => /^[!#-'*-;=?-~]{1,900}$/.test(id));
 
-/** By this id the server finds the message that it marks as answered or forwarded (docs/reference/jmap.md). */
-export const parentIdOf = ({ id, messageId }: Pick<Ancestry, "messageId"> & { id: string }) =>
-  writableIds(messageId)[0] ?? `${id}@email-id.invalid`;
-
 /** RFC 5322 §3.6.4. A long chain keeps its first and its latest ids. */
 export function referencesAfter({ messageId, inReplyTo, references }: Ancestry): string[] {
   const all = writableIds([...(references ?? (inReplyTo?.length === 1 ? inReplyTo : [])), ...(messageId ?? [])]);

@@ -1,16 +1,15 @@
 // The mail that the user has sent lately, and that which still waits.
 import { t } from "../../core/texts";
-import { Batch, call, isTransient, JmapError, patiently, refusalOf } from "../jmap/client";
+import { call, JmapError } from "../jmap/client";
 import type { EmailState, Id, Patch } from "../jmap/types";
 import type { MailAccount } from "../store/account";
 import { onStateChange } from "../store/accounts";
 import { isCalledOff } from "./called_off";
+import { Refusal } from "./draft";
 import { filing } from "./draft_server";
-import { type Timing, timingPatch } from "./schedule";
 import type { EmailSubmission } from "./types";
 import { useWatched, WatchedList } from "./watched_list";
 
-const CANCEL = { undoStatus: "canceled" };
 const CANCEL_ATTEMPTS_MAX = 10;
 
 export const submissions = new WatchedList<EmailSubmission>(
@@ -27,36 +26,21 @@ export function holdReasonOf({ undoStatus, deliveryStatus }: EmailSubmission): s
   return reason && reason.charAt(0).toUpperCase() + reason.slice(1);
 }
 
-/**
- * Repeats the change until its outcome is known. An earlier attempt or another device may have made it, so callers go by
- * the submission as it is afterwards.
- */
-async function change(account: MailAccount, id: Id, patch: Patch, onSuccess?: Patch, ifInState?: string) {
-  const accountId = account.id;
-  const outcome = await patiently(async () => {
-    const batch = new Batch();
-    const onSuccessUpdateEmail = onSuccess && { [id]: onSuccess };
-    const set = batch.add("EmailSubmission/set", {
-      accountId,
-      ifInState,
-      update: { [id]: patch },
-      onSuccessUpdateEmail,
-    });
-    const get = batch.add("EmailSubmission/get", { accountId, ids: [id] });
-    await batch.send();
-    batch.checkAvailable();
-    const refusal = refusalOf(set, id);
-    if (isTransient(refusal) || refusal?.type === "serverPartialFail") throw new JmapError("serverUnavailable");
-    return { refusal, after: get.result.list[0] };
+async function setUndoStatus(account: MailAccount, id: Id, undoStatus: string, onSuccess?: Patch, ifInState?: string) {
+  const { notUpdated } = await call("EmailSubmission/set", {
+    accountId: account.id,
+    ifInState,
+    update: { [id]: { undoStatus } },
+    onSuccessUpdateEmail: onSuccess && { [id]: onSuccess },
   });
-  submissions.refresh(accountId);
+  submissions.refresh(account.id);
   account.sync();
-  return outcome;
+  if (notUpdated?.[id]) throw new Refusal(notUpdated[id]);
 }
 
 /**
  * Its Email becomes a draft again, in the folder with that role. The server also agrees to cancel what is canceled
- * already, and whoever did that may have edited and sent it since. The state lets only one device succeed.
+ * already, so two devices would both go on and could send the mail twice. The state lets only one of them succeed.
  */
 export async function cancelSubmission(account: MailAccount, id: Id, role: "drafts" | "trash" = "drafts") {
   const onSuccess = await filing(account, role);
@@ -66,26 +50,16 @@ export async function cancelSubmission(account: MailAccount, id: Id, role: "draf
       submissions.refresh(account.id);
       throw new Error(t("write.canceled_before"));
     }
-    const { refusal } = await change(account, id, CANCEL, onSuccess, state);
-    if (!refusal) return;
-    if (refusal.type !== "stateMismatch" || attempt === CANCEL_ATTEMPTS_MAX) throw refusal;
+    try {
+      return await setUndoStatus(account, id, "canceled", onSuccess, state);
+    } catch (error) {
+      const isOvertaken = error instanceof JmapError && error.type === "stateMismatch";
+      if (!isOvertaken || attempt === CANCEL_ATTEMPTS_MAX) throw error;
+    }
   }
 }
 
-/** Gives it as it is afterwards. After a failure it has the time that it had. */
-export async function reschedule(account: MailAccount, submission: EmailSubmission, timing: Timing) {
-  const { refusal, after } = await change(account, submission.id, timingPatch(submission, timing));
-  if (after?.undoStatus === "canceled") throw new Error(t("write.canceled_before"));
-  if (after && holdReasonOf(after)) throw new Error(t("read.delivery.held"));
-  if (refusal) throw refusal;
-  return after;
-}
-
-export async function releaseSubmission(account: MailAccount, id: Id): Promise<void> {
-  const { refusal, after } = await change(account, id, { undoStatus: "final" });
-  if (after?.undoStatus === "canceled") throw new Error(t("write.canceled_before"));
-  if (refusal && (!after || holdReasonOf(after))) throw refusal;
-}
+export const releaseSubmission = (account: MailAccount, id: Id) => setUndoStatus(account, id, "final");
 
 /** Cancels what still waits of the Emails that the user has just deleted, or is about to, and gives its number. */
 export async function cancelDeleted(
@@ -110,8 +84,7 @@ export async function cancelDeleted(
     const waits = { ...submission, isHeld: holdReasonOf(submission) !== undefined };
     if (!isCalledOff(waits, isAhead ? undefined : email, account.withRole("trash")?.id)) continue;
     // As a draft, it cannot be taken for sent mail if it comes back.
-    const { refusal } = await change(account, submission.id, CANCEL, email && { "keywords/$draft": true });
-    if (refusal) throw refusal;
+    await setUndoStatus(account, submission.id, "canceled", email && { "keywords/$draft": true });
     count++;
   }
   return count;

@@ -26,10 +26,7 @@ export interface EmailSubmission {
   id: Id;
   emailId: Id;
   threadId: Id;
-  envelope: {
-    mailFrom: { email: string; parameters?: Record<string, string | null> | null };
-    rcptTo: { email: string }[];
-  } | null;
+  envelope: { mailFrom: { email: string }; rcptTo: { email: string }[] } | null;
   sendAt: string;
   undoStatus: "pending" | "final" | "canceled";
   deliveryStatus: Record<string, DeliveryStatus> | null;
@@ -88,8 +85,8 @@ export interface Content extends Record<RecipientField, EmailAddress[]> {
   messageId: string;
   inReplyTo: string[];
   references: string[];
-  /** When it was to leave, in milliseconds, if its sending was canceled in order to edit it. */
-  formerTime?: number;
+  /** The Email that gets a keyword when this one is sent. */
+  answers?: { accountId: Id; emailId: Id; keyword: "$answered" | "$forwarded" };
   /** The Email below which it is written. */
   below?: { accountId: Id; emailId: Id; kind?: Answer };
   /** While it is, the quotation at the end of the body is kept out of the editor. */

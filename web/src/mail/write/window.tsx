@@ -1,11 +1,11 @@
 // The window of one draft. Minimised, or while it is being sent, it is only a bar.
 import type { RefObject } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
-import { formatTime } from "../../core/format";
 import { useStore } from "../../core/store";
 import { t } from "../../core/texts";
 import { ask } from "../../ui/dialog";
 import { isOffline } from "../jmap/client";
+import { askForTime } from "../list/snooze";
 import { ToolButton } from "../ui/icons";
 import { isComposing } from "../ui/shortcuts";
 import { FailureText, notifyFailure } from "../ui/toasts";
@@ -25,7 +25,6 @@ import { usePlacement } from "./placement";
 import { undoSeconds } from "./preferences";
 import { askBeforeSending } from "./questions";
 import { chooseFiles, pastedFiles } from "./rich_text";
-import { askForSendTime } from "./send_time";
 
 function statusOf({ record, isUnsaved, failure }: Draft, isWaiting: boolean, isKept: boolean): string {
   if (record.intent === "send") return t(isWaiting ? "write.sending_waits" : "write.sending");
@@ -165,9 +164,8 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
     if (!obstacle) askBeforeSending(draft.content, proceed, chooseAttachments);
   };
   const send = () => whenReady(() => draft.send(undoSeconds()));
-  const sendAt = (time: Date) => draft.send(0, time.getTime());
   const schedule = () =>
-    whenReady(() => askForSendTime(t("write.later"), record.accountId, content.formerTime, sendAt));
+    whenReady(() => askForTime(t("write.later"), t("write.schedule"), (time) => draft.send(0, time.getTime())));
   const reloadBody = () => setBodyVersion((version) => version + 1);
   const switchFormat = () => {
     const run = () => {
@@ -212,11 +210,6 @@ export function DraftWindow({ draft, isFront }: { draft: Draft; isFront: boolean
           <ChosenMarks draft={draft} />
           <Body key={bodyVersion} draft={draft} files={files} />
           <Attachments draft={draft} />
-          {content.formerTime && (
-            <p class="notice warning" role="status">
-              {t("write.unscheduled", { time: formatTime(new Date(content.formerTime).toISOString()) })}
-            </p>
-          )}
           {draft.isOutdated && <OutdatedNotice draft={draft} />}
           {draft.hasConflict && !draft.isOutdated && (
             <p class="notice warning" role="alert">
